@@ -1,4 +1,7 @@
-"""The optional compilation of the Raft core: `IONIAN_COMPILE=1 pip install .` (docs/raft-core.md). All else is in pyproject.toml."""
+"""The optional compilation of the Raft core: `IONIAN_COMPILE=1 pip install .` (docs/raft-core.md).
+
+All else is in pyproject.toml.
+"""
 
 import os
 from pathlib import Path

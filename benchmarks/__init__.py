@@ -1,6 +1,9 @@
-"""Measures the speed of Ionian and of its peers. With `--write`, each program replaces its section of docs/performance.md.
+"""Measures the speed of Ionian and of its peers.
 
-A section has only the figures that a user needs. The programs also print details, comparisons and targets.
+With `--write`, each program replaces its section of docs/performance.md.
+
+A section has only the figures that a user needs. The programs also print details, comparisons and
+targets.
 
 Modules:
 
@@ -9,12 +12,14 @@ Modules:
 - `in_turns.py`: the Raft core and `refine impl` beside an earlier release.
 - `code_proofs.py`: `prove impl` beside `refine impl`.
 - `implementation.py`: the cores in `impl/`, and linearizability.
-- `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for `implementation.py`.
+- `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for
+  `implementation.py`.
 - `runtime.py`, `replicas.py`: `Replica` in three processes.
 - `serve/`: `ionian serve` beside etcd; its section is in docs/serve.md.
 - `throughput.py`: simulation, refinement and traces.
 - `traces.py`: `trace validate` at a large index, and beside an earlier release.
-- `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in docs/simulate-a-cluster.md.
+- `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in
+  docs/simulate-a-cluster.md.
 - `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
 - `inference/`: `prove --suggest` on textbook protocols, and on Paxos.
 - `audit.py`: the cost of the audit.

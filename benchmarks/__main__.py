@@ -1,12 +1,18 @@
-"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers. `--write` updates docs/performance.md.
+"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers.
 
-The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`.
-All explorers of a space must find the same number of distinct states and the same depth.
+`--write` updates docs/performance.md.
 
-- Ionian times exploring, with compiled code at hand, all properties and witnesses checked, and links for shortest counterexamples kept.
-- Spin runs `paxos.pml`: state packed into bytes, guards and updates in C, agreement and validity evaluated only where a step can break
-  them. The times are its own, in hundredths of a second, after code generation and `gcc -O3`.
-- TLC runs what `ionian export tla` writes, with two workers. The times include Java's start, because TLC gives whole seconds.
+The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through
+`TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`. All explorers of a space must find the same
+number of distinct states and the same depth.
+
+- Ionian times exploring, with compiled code at hand, all properties and witnesses checked, and
+  links for shortest counterexamples kept.
+- Spin runs `paxos.pml`: state packed into bytes, guards and updates in C, agreement and validity
+  evaluated only where a step can break them. The times are its own, in hundredths of a second,
+  after code generation and `gcc -O3`.
+- TLC runs what `ionian export tla` writes, with two workers. The times include Java's start,
+  because TLC gives whole seconds.
 """
 
 from __future__ import annotations
@@ -47,7 +53,8 @@ _PAGE = """\
 
 `python -m benchmarks`. {machine}
 
-These searches use no reductions, and are timed without compiling. Spin runs [a model written for speed](../benchmarks/paxos.pml), and compares whole states;
+These searches use no reductions, and are timed without compiling. Spin runs [a model written for
+speed](../benchmarks/paxos.pml), and compares whole states;
 Ionian compares 64-bit fingerprints. One protocol does not show which tool is faster on your spec.
 
 {explorations}
@@ -136,7 +143,8 @@ def targets(found: Found) -> list[Row]:
             [(n, f"{r:.2f} times", r >= 1.6) for n, r in ratios.items()],
         ),
         *target(
-            "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, over at least 20,000,000",
+            "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, "
+            "over at least 20,000,000",
             [
                 ("", f"{e.rate:,.0f} over {e.states:,}", e.rate >= 5e5 and e.states >= 2e7)
                 for e in raft
@@ -200,9 +208,13 @@ def _commands(found: Found) -> str:
             ", ".join(name for name, depth in result["witnesses"].items() if depth is None)
             or "none"
         )
-        times = f"{wall:.1f} s ({result['compile_seconds']:.1f} s compiling, {result['seconds']:.1f} s exploring)"
+        times = (
+            f"{wall:.1f} s ({result['compile_seconds']:.1f} s compiling, {result['seconds']:.1f} "
+            "s exploring)"
+        )
         parts.append(
-            f"`ionian check raft`: {times}, {result['verdict']}, {result['distinct_states']:,} distinct states; witnesses not reached: {missed}."
+            f"`ionian check raft`: {times}, {result['verdict']}, {result['distinct_states']:,} "
+            f"distinct states; witnesses not reached: {missed}."
         )
     if "break" in found.commands:
         wall, result = found.commands["break"]

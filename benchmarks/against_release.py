@@ -40,7 +40,8 @@ _PAGE = """\
 
 `python -m benchmarks.against_release`. {machine}
 
-Scopes are nodes/terms/entries, or acceptors/ballots/values. A *search* has one worker, and leaves out compiling and the audit.
+Scopes are nodes/terms/entries, or acceptors/ballots/values. A *search* has one worker, and leaves
+out compiling and the audit.
 A *command* runs from start to exit on all cores; a cold one has an empty cache.
 
 {rows}

@@ -1,4 +1,7 @@
-"""Measures the compiled Raft core. It is built like `IONIAN_COMPILE=1 pip install .` builds it, but in a folder of its own."""
+"""Measures the compiled Raft core.
+
+It is built like `IONIAN_COMPILE=1 pip install .` builds it, but in a folder of its own.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,10 @@ def missing() -> str:
 
 
 def build(folder: Path) -> None:
-    """Copy the implementation into a folder, and compile the core there. Raises BenchmarkError if that fails."""
+    """Copy the implementation into a folder, and compile the core there.
+
+    Raises BenchmarkError if that fails.
+    """
     shutil.copytree(
         ROOT / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__", "*.so")
     )

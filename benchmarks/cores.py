@@ -1,15 +1,20 @@
-"""The cores of Raft and Multi-Paxos, with three nodes in one process and in memory: entries a second, cost by length of log, memory.
+"""The cores of Raft and Multi-Paxos, with three nodes in one process and in memory: entries a
+second, cost by length of log, memory.
 
 There are three ways to propose entries:
 
-- One by one: each entry has its own proposal and its own messages. The next one is proposed when the leader knows that the last one is
-  committed. It travels with the Ready that hands out the last one.
+- One by one: each entry has its own proposal and its own messages. The next one is proposed when
+  the leader knows that the last one is committed. It travels with the Ready that hands out the last
+  one.
 - In batches: the same, with 64 entries in a proposal.
-- Alone: the next entry is proposed when all work for the last one is done. So news of its commit needs messages of its own.
+- Alone: the next entry is proposed when all work for the last one is done. So news of its commit
+  needs messages of its own.
 
-Every entry has 16 bytes. It is persisted (in memory), sent, acknowledged, committed, and handed out to be applied on all three nodes.
+Every entry has 16 bytes. It is persisted (in memory), sent, acknowledged, committed, and handed out
+to be applied on all three nodes.
 
-`python -m benchmarks.cores CORE SCALE REPEATS` prints the rates of one core as JSON. The compiled core is measured in this way.
+`python -m benchmarks.cores CORE SCALE REPEATS` prints the rates of one core as JSON. The compiled
+core is measured in this way.
 """
 
 from __future__ import annotations
@@ -71,7 +76,10 @@ CORES = {"raft": RAFT, "multi-paxos": MULTI_PAXOS}
 
 
 class Cluster:
-    """A cluster in which messages arrive at once and writes finish at once. The first node leads."""
+    """A cluster in which messages arrive at once and writes finish at once.
+
+    The first node leads.
+    """
 
     def __init__(self, core: Core, nodes: tuple[int, ...] = NODES) -> None:
         self.write = core.write
@@ -103,7 +111,10 @@ class Cluster:
             nodes[message.receiver].step(message)
 
     def commit(self, proposals: int, batch: int, alone: bool = False) -> None:
-        """Make proposals one after the other. Each waits until the last one is committed or, with `alone`, until all work for it is done."""
+        """Make proposals one after the other.
+
+        Each waits until the last one is committed or, with `alone`, until all work for it is done.
+        """
         (first, *followers), leader, commands = self.nodes, self.leader, [COMMAND] * batch
         for _ in range(proposals):
             index = leader.propose_batch(commands)
@@ -164,7 +175,10 @@ def cost_by_length(core: Core, steps: int) -> list[float]:
 
 
 def bytes_per_entry(core: Core, entries: int) -> float:
-    """The memory of a log entry of 16 bytes on a node and in its storage, in bytes. It includes the command's own object."""
+    """The memory of a log entry of 16 bytes on a node and in its storage, in bytes.
+
+    It includes the command's own object.
+    """
     cluster = Cluster(core, (1,))
     tracemalloc.start()
     for i in range(entries // BATCH):

@@ -1,6 +1,7 @@
 """Measures how fast Ionian, Spin and TLC explore the same states.
 
-The peers take part if they are installed: Spin on `paxos.pml`, TLC on the output of `ionian export tla`.
+The peers take part if they are installed: Spin on `paxos.pml`, TLC on the output of
+`ionian export tla`.
 """
 
 from __future__ import annotations
@@ -28,7 +29,10 @@ PEER_SECONDS = 150
 
 @dataclass(frozen=True)
 class Space:
-    """The states of a protocol at a scope, up to a depth. They are explored `repeats` times with each number of workers."""
+    """The states of a protocol at a scope, up to a depth.
+
+    They are explored `repeats` times with each number of workers.
+    """
 
     spec: str
     sizes: Mapping[str, int]
@@ -54,7 +58,10 @@ class Space:
 
 @dataclass(frozen=True)
 class Exploration:
-    """One explorer on one space. `seconds` has one figure for each repetition. `memory` is in bytes, as the explorer reports it."""
+    """One explorer on one space.
+
+    `seconds` has one figure for each repetition. `memory` is in bytes, as the explorer reports it.
+    """
 
     explorer: str
     space: Space
@@ -76,7 +83,10 @@ class Exploration:
 
 
 def explore(space: Space) -> list[Exploration]:
-    """Explore a space with Ionian. The counts must always be the same, and every property must hold."""
+    """Explore a space with Ionian.
+
+    The counts must always be the same, and every property must hold.
+    """
     depth = () if space.max_depth is None else ("--max-depth", str(space.max_depth))
     command = ("check", space.spec, *space.scope, "--no-symmetry", "--no-eager", *depth)
     found = []
@@ -105,7 +115,9 @@ def explore(space: Space) -> list[Exploration]:
 
 
 def compiling(space: Space) -> tuple[float, float]:
-    """The seconds that a program needs before it explores: when it is compiled, and when it comes from the cache."""
+    """The seconds that a program needs before it explores: when it is compiled, and when it comes
+    from the cache.
+    """
     with tempfile.TemporaryDirectory() as cache:
         command = (
             "check",
@@ -142,7 +154,10 @@ def tlc_missing() -> str:
 
 
 def spin(space: Space) -> list[Exploration]:
-    """Explore Paxos with Spin's own exact searches, on one core. The times are Spin's, without compiling."""
+    """Explore Paxos with Spin's own exact searches, on one core.
+
+    The times are Spin's, without compiling.
+    """
     with tempfile.TemporaryDirectory() as folder:
         call(["spin", f"-DBALLOTS={space.sizes['ballot']}", "-a", str(MODEL)], folder=folder)
         found = []
@@ -183,7 +198,11 @@ def spin(space: Space) -> list[Exploration]:
 
 
 def tlc(space: Space, properties: bool) -> list[Exploration]:
-    """Explore with TLC and two workers. The times are from start to exit, including Java's start, because TLC only reports whole seconds."""
+    """Explore with TLC and two workers.
+
+    The times are from start to exit, including Java's start, because TLC only reports whole
+    seconds.
+    """
     with tempfile.TemporaryDirectory() as folder:
         call(
             [
@@ -243,7 +262,8 @@ def agree(found: list[Exploration]) -> None:
         same = [e for e in found if e.space.name == name]
         if len({(e.states, e.depth) for e in same}) > 1:
             raise BenchmarkError(
-                f"{name}: the explorers disagree: {'; '.join(f'{e.explorer}: {e.states} states, depth {e.depth}' for e in same)}"
+                f"{name}: the explorers disagree: "
+                f"{'; '.join(f'{e.explorer}: {e.states} states, depth {e.depth}' for e in same)}"
             )
 
 

@@ -1,14 +1,18 @@
 """`python -m benchmarks.guidance`: do random runs find more if the spec guides them?
 
-It compares three ways to make runs, in the same processor time. None uses the scripted scenarios or situations.
+It compares three ways to make runs, in the same processor time. None uses the scripted scenarios or
+situations.
 
-- *single events*: plain randomness. Each run has 1,000 random ticks, deliveries, writes and crashes (`conformance/making/chaos.py`).
-- *actions*: each run has 40 random actions, such as an election that reaches some nodes (`conformance/making/schedules.py`).
-- *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec, and then take 20 random actions.
+- *single events*: plain randomness. Each run has 1,000 random ticks, deliveries, writes and crashes
+  (`conformance/making/chaos.py`).
+- *actions*: each run has 40 random actions, such as an election that reaches some nodes
+  (`conformance/making/schedules.py`).
+- *guided actions*: most runs repeat the shortest known way to a rare abstract state of the spec,
+  and then take 20 random actions.
 
-It prints two tables. The first counts abstract states, which leave out the names of nodes and the size of terms, ballots and indices.
-The guide aims at these very states, so that table favours it. In the second, each cell has the hunts that found a mistake, and the
-mean time of all hunts.
+It prints two tables. The first counts abstract states, which leave out the names of nodes and the
+size of terms, ballots and indices. The guide aims at these very states, so that table favours it.
+In the second, each cell has the hunts that found a mistake, and the mean time of all hunts.
 """
 
 from __future__ import annotations
@@ -59,7 +63,10 @@ class _Unguided(Guide):
 
 
 def _single_events(runs: Runs, random: Random, guide: Guide) -> bool:
-    """Make a run, and count its states about as often as a run of actions does. Returns whether it fails."""
+    """Make a run, and count its states about as often as a run of actions does.
+
+    Returns whether it fails.
+    """
     cluster = runs.cluster(NODES, random.randrange(1_000_000), **runs.draw_settings(random))
     chaos = Chaos(cluster, random)
     try:
@@ -73,7 +80,10 @@ def _single_events(runs: Runs, random: Random, guide: Guide) -> bool:
 
 
 def hunt(name: str, way: str, seconds: float, seed: int) -> tuple[int, bool, float]:
-    """Make runs until one fails or the time is up. Returns the number of abstract states, whether a run failed, and the processor time."""
+    """Make runs until one fails or the time is up.
+
+    Returns the number of abstract states, whether a run failed, and the processor time.
+    """
     runs, random, began, failed = IMPLEMENTATIONS[name], Random(seed), time.process_time(), False
     guide = (Guide if way == "guided actions" else _Unguided)(runs.cluster, NODES, random)
     while not failed and time.process_time() - began < seconds:
@@ -103,7 +113,8 @@ def measure(quick: bool) -> tuple[str, bool]:
         (
             mistake,
             *(
-                f"{sum(one[1] for one in cell)} of {len(cell)}, {mean(one[2] for one in cell):.1f} s"
+                f"{sum(one[1] for one in cell)} of {len(cell)}, "
+                f"{mean(one[2] for one in cell):.1f} s"
                 for cell in cells
             ),
         )
@@ -116,7 +127,10 @@ def measure(quick: bool) -> tuple[str, bool]:
         sep="\n\n",
         end="\n\n",
     )
-    wins = f"plain randomness succeeds in {plain}, larger random actions in {actions}, and actions that the spec guides in {guided}"
+    wins = (
+        f"plain randomness succeeds in {plain}, larger random actions in {actions}, "
+        f"and actions that the spec guides in {guided}"
+    )
     page = PAGE.format(
         answer=f"Of {hunts * len(MISTAKES)} searches, {wins}.",
         nodes=NODES,

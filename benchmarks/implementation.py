@@ -1,7 +1,10 @@
-"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation. `--write` updates docs/performance.md.
+"""`python -m benchmarks.implementation [--quick | --write]`: measure the implementation.
 
-`cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler. PySyncObj takes part if it is installed:
-three processes that talk over TCP. Its rate is only printed, and does not show which library is faster, because the cores have no network.
+`--write` updates docs/performance.md.
+
+`cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler.
+PySyncObj takes part if it is installed: three processes that talk over TCP. Its rate is only
+printed, and does not show which library is faster, because the cores have no network.
 """
 
 from __future__ import annotations
@@ -30,7 +33,8 @@ The figures are entries per second of processor time, the best of {repeats} runs
 
 ### Linearizability
 
-Simulated key-value histories have 2,000 operations by 50 clients, on one key or ten. Nobody reads nine values in ten. {histories}
+Simulated key-value histories have 2,000 operations by 50 clients, on one key or ten. Nobody reads
+nine values in ten. {histories}
 """
 
 
@@ -140,7 +144,8 @@ def render(found: Found, repeats: int) -> str:
     slowest = max((checked.slowest for checked in found.histories), default=0.0)
     verdicts = ", ".join(sorted({checked.verdicts for checked in found.histories}))
     checks = (
-        f"The slowest check takes {slowest:.2f} s of processor time, and the verdicts are {verdicts}."
+        f"The slowest check takes {slowest:.2f} s of processor time, and the verdicts are "
+        f"{verdicts}."
         if verdicts
         else ""
     )

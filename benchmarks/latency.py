@@ -1,4 +1,5 @@
-"""`python -m benchmarks.latency [--write]`: run the commands of docs/simulate-a-cluster.md again, and compare or replace what the page shows.
+"""`python -m benchmarks.latency [--write]`: run the commands of docs/simulate-a-cluster.md again,
+and compare or replace what the page shows.
 
 All times are virtual, so the output is the same on every machine.
 """
@@ -39,7 +40,9 @@ def transcript(page: str, command: str) -> str:
 
 
 def main() -> None:
-    """Run the page's commands; with `--write`, put their output into the page and draw the picture."""
+    """Run the page's commands; with `--write`, put their output into the page and draw
+    the picture.
+    """
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks.latency",
         description="Check the output that docs/simulate-a-cluster.md shows.",

@@ -1,4 +1,6 @@
-"""What the benchmarks share: programs that they run, the machine, and their sections of docs/performance.md."""
+"""What the benchmarks share: programs that they run, the machine, and their sections of
+docs/performance.md.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +45,8 @@ def call(
 ) -> str:
     """The output of a program, which errors call `name`.
 
-    Raises BenchmarkError if it ends with another status than `ends`, or not within the limit of seconds.
+    Raises BenchmarkError if it ends with another status than `ends`, or not within the limit of
+    seconds.
     """
     name = name or command[0]
     try:
@@ -121,7 +124,9 @@ class Figures:
 
 
 def machine(**versions: str) -> dict[str, str]:
-    """Processor, cores that this process may use, memory, operating system, Python, and versions of other programs."""
+    """Processor, cores that this process may use, memory, operating system, Python, and versions of
+    other programs.
+    """
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
     information = Path("/proc/cpuinfo")
     lines = information.read_text(encoding="utf-8").splitlines() if information.is_file() else []
@@ -154,7 +159,11 @@ def table(header: Row, rows: Iterable[Row]) -> str:
 
 
 def target(aim: str, measured: Iterable[tuple[str, str, bool]]) -> list[Row]:
-    """The rows of a target. `measured` has what was measured (empty if the aim says it), the figure, and whether it meets the target."""
+    """The rows of a target.
+
+    `measured` has what was measured (empty if the aim says it), the figure, and whether it meets
+    the target.
+    """
     rows = [
         (f"{aim}: {what}" if what else aim, figure, "met" if met else "**not met**")
         for what, figure, met in measured
@@ -168,7 +177,9 @@ def print_targets(rows: Iterable[Row]) -> None:
 
 
 def with_section(page: str, section: str) -> str:
-    """The page with `section` in place of the one with the same `## heading`, or else at its end."""
+    """The page with `section` in place of the one with the same `## heading`, or else at
+    its end.
+    """
     parts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
     by_heading = {part.partition("\n")[0]: part.strip() for part in (*parts, section) if part}
     return with_named_machines("\n\n".join(by_heading.values()) + "\n")

@@ -1,8 +1,10 @@
-"""`python -m benchmarks.proofs [--write]`: time the proofs and bounded checks with several seeds, and compare them with mypyvy.
+"""`python -m benchmarks.proofs [--write]`: time the proofs and bounded checks with several seeds,
+and compare them with mypyvy.
 
-`OLDER_Z3` may name a folder with an older z3-solver (`pip install --no-deps --target FOLDER z3-solver==4.13.4.0`). The proofs are
-then repeated with it. mypyvy takes part if `MYPYVY` is the path of its `mypyvy.py`, and this Python can run it; it proves simpler
-models of the same protocols. Both comparisons are only printed.
+`OLDER_Z3` may name a folder with an older z3-solver (`pip install --no-deps --target FOLDER
+z3-solver==4.13.4.0`). The proofs are then repeated with it. mypyvy takes part if `MYPYVY` is the
+path of its `mypyvy.py`, and this Python can run it; it proves simpler models of the same protocols.
+Both comparisons are only printed.
 """
 
 from __future__ import annotations
@@ -51,9 +53,15 @@ NEAR = ("bmc", "raft", *FIGURE_8_RULE, *FIGURE_8)
 
 COVERS = {
     "paxos": "`spec/paxos.py`, with all messages: agreement, validity, refinement of Voting",
-    "raft": "`spec/raft.py`, with all messages, restarts and truncation: the properties of Figure 3, refinement of a replicated log",
+    "raft": (
+        "`spec/raft.py`, with all messages, restarts and truncation: the properties of Figure 3, "
+        "refinement of a replicated log"
+    ),
     "paxos_epr": "an abstract model of Paxos: agreement",
-    "raft_epr": "an abstract model of Raft without restarts, roles and commit indices: two values committed at one index are equal",
+    "raft_epr": (
+        "an abstract model of Raft without restarts, roles and commit indices: "
+        "two values committed at one index are equal"
+    ),
 }
 
 _PAGE = """\
@@ -61,7 +69,8 @@ _PAGE = """\
 
 `python -m benchmarks.proofs`. {machine}
 
-Times run from start to exit. Paxos and Raft are proved with several seeds, and the slowest run is shown.
+Times run from start to exit. Paxos and Raft are proved with several seeds, and the slowest run is
+shown.
 
 {runs}
 """

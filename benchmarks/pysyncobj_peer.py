@@ -1,7 +1,9 @@
-"""PySyncObj as a peer: three processes on this machine, connected by TCP, without a disk. Measures commands a second at the leader.
+"""PySyncObj as a peer: three processes on this machine, connected by TCP, without a disk.
 
-The leader keeps a number of commands outstanding. With one outstanding command, it sends each at once. With many, it sends them in
-batches. Each is the faster setting for its case.
+Measures commands a second at the leader.
+
+The leader keeps a number of commands outstanding. With one outstanding command, it sends each at
+once. With many, it sends them in batches. Each is the faster setting for its case.
 """
 
 from __future__ import annotations
@@ -32,7 +34,10 @@ def version() -> str:
 
 
 def rate(window: int, seconds: float, batches: bool = True) -> float:
-    """Commands a second of wall time. `window` is the number of outstanding commands; the measurement takes `seconds`."""
+    """Commands a second of wall time.
+
+    `window` is the number of outstanding commands; the measurement takes `seconds`.
+    """
     with ExitStack() as sockets:
         ports = [
             sockets.enter_context(socket.create_server(("localhost", 0))).getsockname()[1]

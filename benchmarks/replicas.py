@@ -1,4 +1,7 @@
-"""Three replicas in three processes on loopback, for `runtime.py`. The load comes from within one."""
+"""Three replicas in three processes on loopback, for `runtime.py`.
+
+The load comes from within one.
+"""
 
 from __future__ import annotations
 

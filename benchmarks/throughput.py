@@ -1,6 +1,8 @@
-"""`python -m benchmarks.throughput [--quick | --write]`: how fast clusters are simulated, and checked against their specs, on one core.
+"""`python -m benchmarks.throughput [--quick | --write]`: how fast clusters are simulated, and
+checked against their specs, on one core.
 
-It writes a section of docs/performance.md. All times are processor time, and include the work of the nodes and of the network.
+It writes a section of docs/performance.md. All times are processor time, and include the work of
+the nodes and of the network.
 """
 
 from __future__ import annotations
@@ -46,7 +48,10 @@ def simulate(
     seed: int,
     tracer: TraceLines | None = None,
 ) -> Counter[str]:
-    """Simulate five clients that use a register, with all kinds of faults or without any. Counts the events."""
+    """Simulate five clients that use a register, with all kinds of faults or without any.
+
+    Counts the events.
+    """
     faults = draw_faults(seed, cluster.ids, seconds * SECOND) if faulty else ()
     run = Simulation(
         cluster,
@@ -79,7 +84,9 @@ def check(run: Callable[[int, int], Outcome], nodes: int, seed: int) -> Counter[
 
 
 def rates(name: str, run: Callable[[int], Counter[str]], seeds: int, repeats: int) -> str:
-    """A line with the events a second in the runs of some seeds: the best repetition, and the number of events."""
+    """A line with the events a second in the runs of some seeds: the best repetition, and the
+    number of events.
+    """
     found = []
     for _ in range(repeats):
         counts, seconds = timed(lambda: sum(map(run, range(seeds)), Counter()))

@@ -86,7 +86,10 @@ def print_refusals(own: Path) -> None:
 
 
 def ratio(first: tuple[Path, Path], second: tuple[Path, Path]) -> float:
-    """The time of one checkout and trace over that of another. They take turns, to share any load."""
+    """The time of one checkout and trace over that of another.
+
+    They take turns, to share any load.
+    """
     turns = [(seconds(*first), seconds(*second)) for _ in range(3)]
     return min(one for one, _ in turns) / min(other for _, other in turns)
 

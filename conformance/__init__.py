@@ -1,7 +1,9 @@
-"""Checks implementations against their specs, in random runs (`ionian refine impl`) and by proof (`ionian prove impl`).
+"""Checks implementations against their specs, in random runs (`ionian refine impl`) and by proof
+(`ionian prove impl`).
 
-Nothing in `impl` knows the spec, and nothing in `model_check` knows the implementation. The mapping between them knows both, so
-it stands here. It is a package, not a part of `tests/`, because the installed command needs it.
+Nothing in `impl` knows the spec, and nothing in `model_check` knows the implementation. The mapping
+between them knows both, so it stands here. It is a package, not a part of `tests/`, because the
+installed command needs it.
 
 `campaign.py` goes through the seeds. Three folders do its three jobs, for any protocol:
 

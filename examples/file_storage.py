@@ -17,7 +17,10 @@ VERSION = 1
 
 
 class FileStorage(MemoryStorage):
-    """Everything is read from memory. `owner` names the cluster and the node; pass `new=False` after the first start."""
+    """Everything is read from memory.
+
+    `owner` names the cluster and the node; pass `new=False` after the first start.
+    """
 
     def __init__(self, folder, owner=None, new=True):
         super().__init__()
@@ -121,7 +124,10 @@ def record(method, *arguments):
 
 
 def begins_whole(data, checksum):
-    """Whether a whole payload is there after all. Then its length is damaged. A pickle ends with a dot."""
+    """Whether a whole payload is there after all.
+
+    Then its length is damaged. A pickle ends with a dot.
+    """
     found = 0
     for piece in data.split(b".")[:-1]:
         found = zlib.crc32(piece + b".", found)

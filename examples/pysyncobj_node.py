@@ -1,4 +1,6 @@
-"""PySyncObj, a Raft from PyPI, held to the spec: ionian refine impl examples/pysyncobj_node.py:Node."""
+"""PySyncObj, a Raft from PyPI, held to the spec: ionian refine impl
+examples/pysyncobj_node.py:Node.
+"""
 
 from pysyncobj import SyncObj, SyncObjConf, syncobj
 from pysyncobj.node import Node as Address
@@ -6,7 +8,10 @@ from pysyncobj.transport import Transport
 
 
 class Node(Transport):
-    """A node and its transport. PySyncObj's log begins with an entry of term 0, so its indexes are one greater than Raft's."""
+    """A node and its transport.
+
+    PySyncObj's log begins with an entry of term 0, so its indexes are one greater than Raft's.
+    """
 
     def __init__(self, name, nodes, disk):
         super().__init__(None, None, [])

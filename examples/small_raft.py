@@ -1,4 +1,7 @@
-"""A whole Raft in 100 lines. Ionian holds it to its spec: ionian refine impl examples/small_raft.py:Node."""
+"""A whole Raft in 100 lines.
+
+Ionian holds it to its spec: ionian refine impl examples/small_raft.py:Node.
+"""
 
 import random
 

@@ -1,10 +1,11 @@
 """The implementations: Raft, Paxos and Multi-Paxos, simulated clusters of them, and their latency.
 
-This folder imports nothing from the others. So the implementations can be read, used and replaced alone. `conformance` checks
-them against the specs.
+This folder imports nothing from the others. So the implementations can be read, used and replaced
+alone. `conformance` checks them against the specs.
 
-`raft`, `paxos` and `multi_paxos` are state machines without input or output. They have no clock, thread, disk or network; the
-caller brings these. So the same code runs in a server, in a simulation and in a test that decides the order of events.
+`raft`, `paxos` and `multi_paxos` are state machines without input or output. They have no clock,
+thread, disk or network; the caller brings these. So the same code runs in a server, in a simulation
+and in a test that decides the order of events.
 
 Also in this folder:
 

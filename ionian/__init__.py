@@ -1,11 +1,12 @@
 """The public names of Ionian, and the command `ionian`.
 
-`from ionian import Protocol, Scope, action, require, check, lemma, prove`: a spec, a proof or a test of your own needs this one import.
-`from ionian import Replica` replicates an object of yours. The modules behind these names may change.
+`from ionian import Protocol, Scope, action, require, check, lemma, prove`: a spec, a proof or a
+test of your own needs this one import. `from ionian import Replica` replicates an object of yours.
+The modules behind these names may change.
 
-`__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM are handled from the first
-moment. Both raise KeyboardInterrupt once. The engines catch it and report what they have found so far. A second Ctrl-C ends the
-process at once.
+`__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM
+are handled from the first moment. Both raise KeyboardInterrupt once. The engines catch it and
+report what they have found so far. A second Ctrl-C ends the process at once.
 
 Also in this folder:
 
@@ -107,7 +108,9 @@ _RUNTIME = {
     "Status": "impl.runtime.replica.status",
     "assert_replicates": "impl.runtime.testing.simulated",
 }
-"""The names for replicas. They need no package but `impl`, and a spec's `import *` leaves them out."""
+"""The names for replicas. They need no package but `impl`, and a spec's `import *` leaves
+them out.
+"""
 
 
 def __getattr__(name: str) -> Any:
@@ -133,7 +136,9 @@ def __getattr__(name: str) -> Any:
 
 
 def check_packages(only: str | None = None) -> None:
-    """Raise ImportError if a package of the user hides one of Ionian's packages with the same name."""
+    """Raise ImportError if a package of the user hides one of Ionian's packages with the
+    same name.
+    """
     for package, part in (
         ("spec", "language"),
         ("impl", "raft"),
@@ -150,5 +155,6 @@ def check_packages(only: str | None = None) -> None:
         if not any((Path(folder) / part).exists() for folder in where):
             hidden = ", ".join(where) or "nothing: is Ionian installed?"
             raise ImportError(
-                f"Ionian needs its package `{package}`, and Python finds {hidden}; rename yours, or run from another folder"
+                f"Ionian needs its package `{package}`, and Python finds {hidden}; "
+                "rename yours, or run from another folder"
             )

@@ -11,12 +11,13 @@
 - `behaviour`: what they share.
 - `native.py`, `linearizability.py`: the former names of two folders.
 
-`infer` uses `prove`, `prove` uses `bounded`, `bounded` uses `explore`, and all but `histories` use `behaviour`. Engines know
-`spec`, but neither `proofs` nor `impl`.
+`infer` uses `prove`, `prove` uses `bounded`, `bounded` uses `explore`, and all but `histories` use
+`behaviour`. Engines know `spec`, but neither `proofs` nor `impl`.
 
-Tests compare the engines on the shipped protocols and on random ones: same enabled actions, same successors, same counts. Where
-two differ, CPython is right. An engine reads the IR and never decides by a place in the source, because an engine that knows
-more than the IR disagrees with the others.
+Tests compare the engines on the shipped protocols and on random ones: same enabled actions, same
+successors, same counts. Where two differ, CPython is right. An engine reads the IR and never
+decides by a place in the source, because an engine that knows more than the IR disagrees with the
+others.
 """
 
 from importlib import import_module

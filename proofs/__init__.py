@@ -1,24 +1,27 @@
-"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size: lemmas, each with its reason in words, each checked by Z3.
+"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size: lemmas, each with its
+reason in words, each checked by Z3.
 
-A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves them. The safety properties
-follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says what one has to believe.
-`code.md` says how the code is proved. How the solver is used stands
-in `model_check/prove`.
+A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves
+them. The safety properties follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says
+what one has to believe. `code.md` says how the code is proved. How the solver is used stands in
+`model_check/prove`.
 
-Raft's proof adds history variables (`raft_history.py`): all votes, the log of each term's leader, acknowledgements,
-commitments. No guard and no other variable may read them, and the parser checks this. So the protocol is still that of
-`spec/raft.py`.
+Raft's proof adds history variables (`raft_history.py`): all votes, the log of each term's leader,
+acknowledgements, commitments. No guard and no other variable may read them, and the parser checks
+this. So the protocol is still that of `spec/raft.py`.
 
-Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each obligation uses. `ionian
-prove` uses it only to decide what to try first: every obligation is discharged again in every run. `python -m proofs.ledger
-raft` writes it anew, with as few lemmas as possible. It also writes `raft.steps.json`: for each lemma that
-is needed, a step that goes wrong without it.
+Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each
+obligation uses. `ionian prove` uses it only to decide what to try first: every obligation is
+discharged again in every run. `python -m proofs.ledger raft` writes it anew, with as few lemmas as
+possible. It also writes `raft.steps.json`: for each lemma that is needed, a step that goes wrong
+without it.
 
 Also in this folder:
 
 - `voting.py`, `paxos.py`, `multi_paxos.py`: the lemmas of Voting, Paxos and Multi-Paxos.
 - `raft_logs.py`: Raft's lemmas about votes and logs.
-- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with. Their lemmas stand in `deployed/`.
+- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with.
+  Their lemmas stand in `deployed/`.
 - `durable_raft.py`: the proof of Raft with disks, on which the proof of the code rests. Its lemmas
   stand in `durable/`.
 - `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.

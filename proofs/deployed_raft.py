@@ -16,7 +16,8 @@ class DeployedRaftProof(DeployedReads):
     rests_on = (
         "a node that loses its disk gets a new name",
         "a read is confirmed by heartbeats that were sent after it arrived",
-        "for leases, clocks keep the bound on drift, and a new leader waits lease * (1 + drift) / (1 - drift)",
+        "for leases, clocks keep the bound on drift, and a new leader waits lease * (1 + drift) / "
+        "(1 - drift)",
     )
     theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof
         "term_logs_match_committed",

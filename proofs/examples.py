@@ -1,6 +1,7 @@
 """Finds, for each action of a proof, a step from a state in which all lemmas hold.
 
-A proof would say nothing about an action that its lemmas exclude. Z3 finds such a state in a small cluster, and CPython confirms the lemmas and the step.
+A proof would say nothing about an action that its lemmas exclude. Z3 finds such a state in a small
+cluster, and CPython confirms the lemmas and the step.
 """
 
 from __future__ import annotations
@@ -36,7 +37,8 @@ def examples(protocol: type[Protocol]) -> Iterator[Example]:
         if not wanted:
             return
     raise IonianError(
-        f"{protocol.ir.name}: no small cluster has a state in which all lemmas hold and {', '.join(sorted(wanted))} changes something"
+        f"{protocol.ir.name}: no small cluster has a state in which all lemmas hold and "
+        f"{', '.join(sorted(wanted))} changes something"
     )
 
 

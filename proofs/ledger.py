@@ -33,8 +33,10 @@ from proofs import find_proof
 from spec.language import Protocol
 
 QUICK, PATIENCE = 1.0, 2.0
-"""A support in the ledger is kept where it takes at most so many seconds (of the processor). Each attempt to leave a lemma out of a new one
-may take some seconds' steps of the solver, so the machine may be busy."""
+"""A support in the ledger is kept where it takes at most so many seconds (of the processor). Each
+attempt to leave a lemma out of a new one may take some seconds' steps of the solver, so the machine
+may be busy.
+"""
 SEEDS = 3
 """A support becomes smaller only if it then serves with so many seeds."""
 
@@ -46,7 +48,9 @@ class Search:
         self.prover, self.seeds = prover, seeds
 
     def slowest(self, query: Query, support: Support, limit: float) -> float | None:
-        """The most seconds (of the processor) that a support takes over all seeds; None where it does not serve with each of them."""
+        """The most seconds (of the processor) that a support takes over all seeds; None where it
+        does not serve with each of them.
+        """
         limits, worst = self.prover.limits, 0.0
         for seed in range(self.seeds):
             self.prover.limits = replace(limits, seed=seed)
@@ -61,7 +65,9 @@ class Search:
     def support(
         self, query: Query, obligation: Obligation, known: Support | None
     ) -> tuple[Support, float] | None:
-        """A quick support from which nothing can be left out, else the quickest; None where there is none."""
+        """A quick support from which nothing can be left out, else the quickest; None where there
+        is none.
+        """
         usable = {*self.prover.usable(obligation), *self.prover.encoding.totality}
         if known is not None and set(known) <= usable:
             seconds = self.slowest(query, known, PATIENCE)
@@ -104,7 +110,10 @@ class Search:
 
 
 def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[Discharge]:
-    """The outcomes for a ledger. A proof that extends another keeps only the hints that it needs, and does not inherit."""
+    """The outcomes for a ledger.
+
+    A proof that extends another keeps only the hints that it needs, and does not inherit.
+    """
     inherited = {obligation: hint.support for obligation, hint in inherited_hints(protocol).items()}
     needless = untouched(protocol) if inherited else frozenset()
     return [
@@ -126,7 +135,8 @@ def find_supports(needs: Needs, search: Search) -> list[Discharge]:
             still_open.append(found)
         if not found.discharged or found.seconds > 1:
             click.echo(
-                f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, {sum(map(len, found.support))} lemmas"
+                f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, "
+                f"{sum(map(len, found.support))} lemmas"
             )
     return still_open
 
@@ -137,7 +147,10 @@ def all_links(needs: Needs) -> list[Link]:
 
 
 def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[str]:
-    """Find wrong steps, in the cheapest cluster first. Yields the name of each part that is done."""
+    """Find wrong steps, in the cheapest cluster first.
+
+    Yields the name of each part that is done.
+    """
     examples = {name: needs.example(name) for name in needs.stated}
     for number, sizes in enumerate(minimizer.ladder):
         for link in all_links(needs):
@@ -187,7 +200,9 @@ def steps_to_keep(needs: Needs) -> list[WrongStep]:
 )
 @click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
 def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
-    """Search the supports of SPEC's obligations and the steps that need them, and write both files."""
+    """Search the supports of SPEC's obligations and the steps that need them, and write
+    both files.
+    """
     protocol = find_proof(spec)
     check_provable(protocol)
     needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
@@ -202,13 +217,15 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
         write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
         links = all_links(needs)
         click.echo(
-            f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are shown to be needed"
+            f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are "
+            "shown to be needed"
         )
     if unused := redundant(protocol, needs.outcomes):
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     if not only_steps:
         click.echo(
-            f"{ledger_of(protocol)}: {len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
+            f"{ledger_of(protocol)}: "
+            f"{len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
         )
 
 

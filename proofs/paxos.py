@@ -1,4 +1,5 @@
-"""Why Single-Decree Paxos is safe: an inductive invariant of `spec/paxos.py`, for any acceptors, ballots, values and quorums.
+"""Why Single-Decree Paxos is safe: an inductive invariant of `spec/paxos.py`, for any acceptors,
+ballots, values and quorums.
 
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Paxos.tla`.
 """
@@ -32,7 +33,9 @@ class PaxosProof(Paxos):
         return any(m.acceptor == a and m.ballot == b for m in self.accepteds)
 
     def shows_safe(self, q: Quorum[Acceptor], b: Ballot, v: Value) -> bool:
-        """Whether q has promised b, and v is the value of the highest ballot below b in which a member voted, if any."""
+        """Whether q has promised b, and v is the value of the highest ballot below b in which a
+        member voted, if any.
+        """
         promised = all(not self.below(self.max_bal[a], b) for a in q)
         return promised and (
             not any(self.voted_in(a, c) for a in q for c in Ballot if c < b)
@@ -50,16 +53,18 @@ class PaxosProof(Paxos):
     def promises_bind(self) -> bool:
         """After an acceptor promises a ballot, its `max_bal` is never below that ballot.
 
-        This is the promise of phase 1b ("Paxos Made Simple", section 2.2): `phase_2b` rejects every ballot below `max_bal`.
+        This is the promise of phase 1b ("Paxos Made Simple", section 2.2): `phase_2b` rejects every
+        ballot below `max_bal`.
         """
         return all(not self.below(self.max_bal[m.acceptor], m.ballot) for m in self.promises)
 
     @lemma("acceptors")
     def votes_bind(self) -> bool:
-        """After an acceptor votes in a ballot, neither its `max_bal` nor the ballot of its `max_vote` is ever below that ballot.
+        """After an acceptor votes in a ballot, neither its `max_bal` nor the ballot of its
+        `max_vote` is ever below that ballot.
 
-        Without this lemma, `phase_1b` could report a vote that is not the acceptor's highest one, and
-        `promises_report_the_highest` would break.
+        Without this lemma, `phase_1b` could report a vote that is not the acceptor's highest one,
+        and `promises_report_the_highest` would break.
         """
         return all(
             not self.below(self.max_bal[m.acceptor], m.ballot)
@@ -81,8 +86,8 @@ class PaxosProof(Paxos):
     def one_proposal_per_ballot(self) -> bool:
         """At most one value is proposed in a ballot.
 
-        If two values were proposed in a ballot, both could be chosen. `phase_2a` proposes only in a ballot without a
-        proposal. In a real system, each ballot belongs to one leader.
+        If two values were proposed in a ballot, both could be chosen. `phase_2a` proposes only in a
+        ballot without a proposal. In a real system, each ballot belongs to one leader.
         """
         return all(
             m.value == n.value for m in self.accepts for n in self.accepts if m.ballot == n.ballot
@@ -90,9 +95,11 @@ class PaxosProof(Paxos):
 
     @lemma("proposals")
     def promises_report_votes(self) -> bool:
-        """If a promise reports a vote, its acceptor has cast this vote, in a ballot below the promised one.
+        """If a promise reports a vote, its acceptor has cast this vote, in a ballot below the
+        promised one.
 
-        Without this lemma, `phase_2a` could adopt a value that nobody voted for, and `proposals_are_safe` would break.
+        Without this lemma, `phase_2a` could adopt a value that nobody voted for, and
+        `proposals_are_safe` would break.
         """
         return all(
             self.was_cast(m.acceptor, m.highest_vote)
@@ -104,8 +111,8 @@ class PaxosProof(Paxos):
     def promises_report_the_highest(self) -> bool:
         """A promise reports the acceptor's highest vote below the promised ballot.
 
-        So a leader with the promises of a quorum knows the highest vote of each member below its ballot. `phase_2a` needs
-        this to preserve `proposals_are_safe`.
+        So a leader with the promises of a quorum knows the highest vote of each member below its
+        ballot. `phase_2a` needs this to preserve `proposals_are_safe`.
         """
         return all(
             self.reaches(m.highest_vote, n.ballot)
@@ -118,8 +125,8 @@ class PaxosProof(Paxos):
     def proposals_rest_on_a_quorum(self) -> bool:
         """For every proposal, there is a quorum that shows its value to be safe at its ballot.
 
-        The refinement needs this lemma: when `phase_2b` accepts a proposal, the action `vote_for` of Voting requires such a
-        quorum.
+        The refinement needs this lemma: when `phase_2b` accepts a proposal, the action `vote_for`
+        of Voting requires such a quorum.
         """
         return all(
             any(self.shows_safe(q, m.ballot, m.value) for q in quorums(Acceptor))
@@ -130,10 +137,11 @@ class PaxosProof(Paxos):
 
     @lemma("safety")
     def proposals_are_safe(self) -> bool:
-        """If a value is proposed in a ballot, no quorum has chosen or can still choose another value in a lower ballot.
+        """If a value is proposed in a ballot, no quorum has chosen or can still choose another
+        value in a lower ballot.
 
-        This is the invariant P2c of section 2.2. `agreement` follows: two chosen values were both proposed, and the proposal
-        in the higher ballot excludes the other value.
+        This is the invariant P2c of section 2.2. `agreement` follows: two chosen values were both
+        proposed, and the proposal in the higher ballot excludes the other value.
         """
         return all(
             any(

@@ -1,7 +1,9 @@
-"""Why Raft is safe: an inductive invariant of `spec/raft.py`, for any number of nodes, terms, entries and messages.
+"""Why Raft is safe: an inductive invariant of `spec/raft.py`, for any number of nodes, terms,
+entries and messages.
 
-Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)" (2014), section 5.4.3, and
-Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B. `proofs/README.md` explains the lemmas.
+Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
+(2014), section 5.4.3, and Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B.
+`proofs/README.md` explains the lemmas.
 """
 
 from __future__ import annotations
@@ -40,9 +42,10 @@ class RaftProof(RaftLogs):
     def choosable_stays_in_logs(self) -> bool:
         """A node that has acknowledged a choosable entry still has this entry in its log.
 
-        The core of section 5.4.3 is three lemmas: about nodes, candidates and leaders. This one is about nodes.
-        `handle_append_entries` may remove entries, but no choosable entry that the node has acknowledged. Otherwise the
-        node's vote would say nothing about the entry (`choosable_is_in_candidates`).
+        The core of section 5.4.3 is three lemmas: about nodes, candidates and leaders. This one is
+        about nodes. `handle_append_entries` may remove entries, but no choosable entry that the
+        node has acknowledged. Otherwise the node's vote would say nothing about the entry
+        (`choosable_is_in_candidates`).
         """
         return all(
             self.has(self.log[n], i, t)
@@ -57,10 +60,12 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def choosable_is_in_candidates(self) -> bool:
-        """If a node has acknowledged a choosable entry and votes in a later term, its candidate has this entry.
+        """If a node has acknowledged a choosable entry and votes in a later term, its candidate has
+        this entry.
 
-        The voter compares logs before it votes (section 5.4.1), so the candidate has the voter's choosable entries. Without
-        this lemma, `become_leader` could elect a node that lacks the entry, and `choosable_is_in_later_leaders` would break.
+        The voter compares logs before it votes (section 5.4.1), so the candidate has the voter's
+        choosable entries. Without this lemma, `become_leader` could elect a node that lacks the
+        entry, and `choosable_is_in_later_leaders` would break.
         """
         return all(
             self.has(self.log[x.candidate], i, t)
@@ -78,8 +83,9 @@ class RaftProof(RaftLogs):
     def choosable_is_in_later_leaders(self) -> bool:
         """Every choosable entry is in the logs of the leaders of all later terms.
 
-        The quorum that elected the leader shares a node with the quorum that can choose the entry (section 5.4.3, steps 2 to
-        5). Without this lemma, an AppendEntries of a later leader could remove the entry (`append_entries_keep_choosable`).
+        The quorum that elected the leader shares a node with the quorum that can choose the entry
+        (section 5.4.3, steps 2 to 5). Without this lemma, an AppendEntries of a later leader could
+        remove the entry (`append_entries_keep_choosable`).
         """
         return all(
             self.has(self.leader_log[u], i, t)
@@ -94,10 +100,12 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def later_leaders_agree(self) -> bool:
-        """Leaders of later terms have the same log up to a choosable entry as the leader that created it.
+        """Leaders of later terms have the same log up to a choosable entry as the leader that
+        created it.
 
-        A leader that has the entry also has all entries before it (`leader_logs_follow_leaders`). `append_entries_keep_choosable` and
-        `counted_entries_are_agreed` need this form (section 5.4.2, last paragraph).
+        A leader that has the entry also has all entries before it (`leader_logs_follow_leaders`).
+        `append_entries_keep_choosable` and `counted_entries_are_agreed` need this form
+        (section 5.4.2, last paragraph).
         """
         return all(
             self.agrees(self.leader_log[t], self.leader_log[u], i)
@@ -112,11 +120,13 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def later_entries_imply_choosable(self) -> bool:
-        """A log that contains an entry at least as recent as a choosable entry also contains the choosable entry.
+        """A log that contains an entry at least as recent as a choosable entry also contains the
+        choosable entry.
 
-        An entry is more recent if its term is later, or if the terms are equal and its index is higher. An entry of a later
-        term was created by a later leader, and this leader had the choosable entry. So a voter may trust a log with a later
-        last term (section 5.4.1; section 5.4.3, step 7).
+        An entry is more recent if its term is later, or if the terms are equal and its index is
+        higher. An entry of a later term was created by a later leader, and this leader had the
+        choosable entry. So a voter may trust a log with a later last term (section 5.4.1;
+        section 5.4.3, step 7).
         """
         return all(
             self.has(self.log[n], i, t)
@@ -134,8 +144,9 @@ class RaftProof(RaftLogs):
     def winner_has_choosable(self) -> bool:
         """A candidate with the votes of a quorum has every choosable entry of earlier terms.
 
-        The quorum of voters shares a node with the quorum that can choose the entry. `winner_has_committed` needs this lemma,
-        because `become_leader` makes the candidate's log the log of the new term.
+        The quorum of voters shares a node with the quorum that can choose the entry.
+        `winner_has_committed` needs this lemma, because `become_leader` makes the candidate's log
+        the log of the new term.
         """
         return all(
             self.has(self.log[n], i, t)
@@ -151,11 +162,12 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def grants_keep_choosable(self) -> bool:
-        """If a node has acknowledged a choosable entry, every candidate with a log at least as up to date has this entry.
+        """If a node has acknowledged a choosable entry, every candidate with a log at least as up
+        to date has this entry.
 
-        "Up to date" is the comparison of section 5.4.1: the candidate's last term is later, or the last terms are equal and
-        its log is at least as long (section 5.4.3, steps 6 and 7). Without this lemma, `handle_request_vote` could break
-        `choosable_is_in_candidates`.
+        "Up to date" is the comparison of section 5.4.1: the candidate's last term is later, or the
+        last terms are equal and its log is at least as long (section 5.4.3, steps 6 and 7). Without
+        this lemma, `handle_request_vote` could break `choosable_is_in_candidates`.
         """
         return all(
             self.has(self.log[m.candidate], i, t)
@@ -172,10 +184,12 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def counted_entries_are_agreed(self) -> bool:
-        """If a leader counts an entry of its own term on a quorum, leaders of later terms have the same log up to this entry.
+        """If a leader counts an entry of its own term on a quorum, leaders of later terms have the
+        same log up to this entry.
 
-        An entry counted on a quorum is choosable. So `advance_commit` may commit it and all entries before it: every later
-        leader has them already (`leaders_have_what_is_committed`). For entries of earlier terms this is false (Figure 8).
+        An entry counted on a quorum is choosable. So `advance_commit` may commit it and all entries
+        before it: every later leader has them already (`leaders_have_what_is_committed`). For
+        entries of earlier terms this is false (Figure 8).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
@@ -190,9 +204,11 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def append_entries_keep_choosable(self) -> bool:
-        """If a log has a choosable entry, no AppendEntries of the same or a later term conflicts with this log up to the entry.
+        """If a log has a choosable entry, no AppendEntries of the same or a later term conflicts
+        with this log up to the entry.
 
-        So `handle_append_entries` removes neither the choosable entry nor an entry before it (`choosable_stays_in_logs`).
+        So `handle_append_entries` removes neither the choosable entry nor an entry before it
+        (`choosable_stays_in_logs`).
         """
         return all(
             m.entries[k].term == self.log[n][k].term
@@ -211,10 +227,12 @@ class RaftProof(RaftLogs):
 
     @lemma("messages")
     def append_entries_follow_on(self) -> bool:
-        """If a log has the entry that an AppendEntries names as the previous one, it equals the leader's log up to this entry.
+        """If a log has the entry that an AppendEntries names as the previous one, it equals the
+        leader's log up to this entry.
 
-        This is the induction step by which section 5.3 shows Log Matching. A follower that stores the entries after this
-        check has the leader's log up to the last of them (`choosable_stays_in_logs`).
+        This is the induction step by which section 5.3 shows Log Matching. A follower that stores
+        the entries after this check has the leader's log up to the last of them
+        (`choosable_stays_in_logs`).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[m.term], m.prev_log_index)
@@ -229,8 +247,8 @@ class RaftProof(RaftLogs):
     def committed_with_terms(self) -> bool:
         """For every entry in `committed`, `commit_terms` has the term in which it was committed.
 
-        `advance_commit` extends both history variables together. Other lemmas read the entry and its commit term at the same
-        index.
+        `advance_commit` extends both history variables together. Other lemmas read the entry and
+        its commit term at the same index.
         """
         return self.committed.last == self.commit_terms.last
 
@@ -238,8 +256,9 @@ class RaftProof(RaftLogs):
     def commit_points_within_committed(self) -> bool:
         """No commit point is beyond the last committed entry.
 
-        A commit point records a commitment that a leader made. Without this lemma, `advance_commit` could raise a commit
-        point beyond the entries of which `leaders_have_what_is_committed` speaks.
+        A commit point records a commitment that a leader made. Without this lemma, `advance_commit`
+        could raise a commit point beyond the entries of which `leaders_have_what_is_committed`
+        speaks.
         """
         return all(self.commit_point[t].index <= self.committed.last for t in Term)
 
@@ -247,8 +266,8 @@ class RaftProof(RaftLogs):
     def commit_points_ordered(self) -> bool:
         """The commit point of a later term is never below the commit point of an earlier term.
 
-        A node keeps its commit index when it enters a later term. Without this lemma, every step that raises a node's term
-        could break `nodes_know_commit_points`.
+        A node keeps its commit index when it enters a later term. Without this lemma, every step
+        that raises a node's term could break `nodes_know_commit_points`.
         """
         return all(
             self.commit_point[t].index <= self.commit_point[u].index
@@ -259,10 +278,12 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def commit_points_are_justified(self) -> bool:
-        """Every commit point rests on an entry of its leader's own term that a quorum has acknowledged in that term.
+        """Every commit point rests on an entry of its leader's own term that a quorum has
+        acknowledged in that term.
 
-        A leader commits by counting an entry of its own term (sections 5.3 and 5.4.2). The quorum that has acknowledged this
-        entry shares a node with every quorum that elects a later leader (`winner_has_committed`).
+        A leader commits by counting an entry of its own term (sections 5.3 and 5.4.2). The quorum
+        that has acknowledged this entry shares a node with every quorum that elects a later leader
+        (`winner_has_committed`).
         """
         return all(
             self.commit_point[t].term <= t
@@ -287,10 +308,12 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def leaders_have_what_is_committed(self) -> bool:
-        """The log of a term's leader contains every entry that was committed in this term or an earlier one.
+        """The log of a term's leader contains every entry that was committed in this term or an
+        earlier one.
 
-        This is Leader Completeness (section 5.4) for all leaders that ever were. Without this lemma, `become_leader` could
-        elect a leader whose AppendEntries replace entries that other nodes have applied (`append_entries_keep_committed`).
+        This is Leader Completeness (section 5.4) for all leaders that ever were. Without this
+        lemma, `become_leader` could elect a leader whose AppendEntries replace entries that other
+        nodes have applied (`append_entries_keep_committed`).
         """
         return all(
             i <= self.leader_log[t].last and self.leader_log[t][i] == self.committed[i]
@@ -304,8 +327,8 @@ class RaftProof(RaftLogs):
     def committed_has_a_point(self) -> bool:
         """No committed entry is beyond the commit point of the term in which it was committed.
 
-        This leads from an entry to a commit point. By `commit_points_ordered`, the commit points of all later terms cover the
-        entry too (`later_leaders_have_committed`).
+        This leads from an entry to a commit point. By `commit_points_ordered`, the commit points of
+        all later terms cover the entry too (`later_leaders_have_committed`).
         """
         return all(
             self.started(self.commit_terms[i])
@@ -315,10 +338,11 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def later_leaders_have_committed(self) -> bool:
-        """A committed entry is in the log of the leader that committed it and in the logs of all later leaders.
+        """A committed entry is in the log of the leader that committed it and in the logs of all
+        later leaders.
 
-        This says the same as `leaders_have_what_is_committed`, but with the terms of commitments instead of commit points.
-        `counted_entries_match_committed` needs this form.
+        This says the same as `leaders_have_what_is_committed`, but with the terms of commitments
+        instead of commit points. `counted_entries_match_committed` needs this form.
         """
         return all(
             i <= self.leader_log[t].last and self.leader_log[t][i] == self.committed[i]
@@ -329,10 +353,11 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def append_entries_keep_committed(self) -> bool:
-        """An AppendEntries of a node's current term or a later one never conflicts with the node's log up to its commit index.
+        """An AppendEntries of a node's current term or a later one never conflicts with the node's
+        log up to its commit index.
 
-        So `handle_append_entries` never removes an entry that the node has applied. Without this lemma, `commit_within_log`
-        would break.
+        So `handle_append_entries` never removes an entry that the node has applied. Without this
+        lemma, `commit_within_log` would break.
         """
         return all(
             m.entries[i].term == self.log[n][i].term
@@ -345,10 +370,12 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def winner_has_committed(self) -> bool:
-        """A candidate with the votes of a quorum has every entry that was committed in an earlier term.
+        """A candidate with the votes of a quorum has every entry that was committed in an earlier
+        term.
 
-        Two quorums share a node: the one that elects the candidate, and the one that has acknowledged the entry behind the
-        commit point. So `become_leader` preserves `leaders_have_what_is_committed` (section 5.4.3).
+        Two quorums share a node: the one that elects the candidate, and the one that has
+        acknowledged the entry behind the commit point. So `become_leader` preserves
+        `leaders_have_what_is_committed` (section 5.4.3).
         """
         return all(
             i <= self.log[n].last and self.log[n][i] == self.committed[i]
@@ -360,11 +387,12 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """If a leader counts an entry of its own term on a quorum, its log up to this entry agrees with all committed entries.
+        """If a leader counts an entry of its own term on a quorum, its log up to this entry agrees
+        with all committed entries.
 
-        The leader also commits all entries before the counted one, and another leader may have committed some of them
-        already. Without this lemma, `advance_commit` could commit two different entries at one index, and
-        `state_machine_safety` would break.
+        The leader also commits all entries before the counted one, and another leader may have
+        committed some of them already. Without this lemma, `advance_commit` could commit two
+        different entries at one index, and `state_machine_safety` would break.
         """
         return all(
             self.log[n][k] == self.committed[k]
@@ -382,8 +410,9 @@ class RaftProof(RaftLogs):
     def nodes_know_commit_points(self) -> bool:
         """A node's commit index never exceeds the commit point of the node's current term.
 
-        So everything that a node has applied was committed in its current term or an earlier one. By
-        `leaders_have_what_is_committed`, the leaders that the node will follow have these entries (`append_entries_keep_committed`).
+        So everything that a node has applied was committed in its current term or an earlier one.
+        By `leaders_have_what_is_committed`, the leaders that the node will follow have these
+        entries (`append_entries_keep_committed`).
         """
         return all(
             self.commit_index[n] <= self.commit_point[self.current_term[n]].index for n in Node
@@ -393,7 +422,7 @@ class RaftProof(RaftLogs):
     def append_entries_know_commit_points(self) -> bool:
         """The `leader_commit` of an AppendEntries never exceeds the commit point of its term.
 
-        A leader sends its own commit index (Figure 2, `leaderCommit`). Without this lemma, a follower could set its commit
-        index too high, and `nodes_know_commit_points` would break.
+        A leader sends its own commit index (Figure 2, `leaderCommit`). Without this lemma, a
+        follower could set its commit index too high, and `nodes_know_commit_points` would break.
         """
         return all(m.leader_commit <= self.commit_point[m.term].index for m in self.append_requests)

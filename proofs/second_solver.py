@@ -1,8 +1,9 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
-`python -m proofs.second_solver` writes the table `proofs/second-solver.md`. With `--deployed`, it writes
-`proofs/deployed/second-solver.md`, for AnyRaft, whose queries include those of DeployedRaft. cvc5 is an optional extra:
-`pip install -e '.[second-solver]'`. Supports come from the proof's ledger.
+`python -m proofs.second_solver` writes the table `proofs/second-solver.md`. With `--deployed`, it
+writes `proofs/deployed/second-solver.md`, for AnyRaft, whose queries include those of DeployedRaft.
+cvc5 is an optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's
+ledger.
 """
 
 from __future__ import annotations
@@ -31,13 +32,16 @@ STRATEGIES: tuple[tuple[str, ...], ...] = (
     ("full-saturate-quant",),
     ("nl-cov",),
 )
-"""cvc5's options, tried in turn until one decides. Instances for the elements of a small model are soon all that a refutation takes.
-The last one is for products of real numbers."""
+"""cvc5's options, tried in turn until one decides. Instances for the elements of a small model are
+soon all that a refutation takes. The last one is for products of real numbers.
+"""
 
 
 @dataclass(frozen=True)
 class Opinion:
-    """What cvc5 says of one path's query: `unsat` (confirmed), `sat` (contradicted) or `unknown`, and after how many seconds."""
+    """What cvc5 says of one path's query: `unsat` (confirmed), `sat` (contradicted) or `unknown`,
+    and after how many seconds.
+    """
 
     obligation: Obligation
     path: int
@@ -47,14 +51,20 @@ class Opinion:
 
 
 def script(prover: Prover, query: Query, support: Support, order: int = 1) -> str:
-    """One path's query as an SMT-LIB script. It must be unsatisfiable. `order=-1` reverses the formulas, which decides some hard queries."""
+    """One path's query as an SMT-LIB script.
+
+    It must be unsatisfiable. `order=-1` reverses the formulas, which decides some hard queries.
+    """
     solver = z3.Solver()
     solver.add(*prover.formulas(query, support)[::order])
     return f"(set-logic ALL)\n{solver.to_smt2()}"
 
 
 def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
-    """cvc5's answer to a script; `unknown` where it does not decide in time. IonianError where cvc5 is not installed."""
+    """cvc5's answer to a script; `unknown` where it does not decide in time.
+
+    IonianError where cvc5 is not installed.
+    """
     try:
         import cvc5  # noqa: PLC0415  # an optional extra
     except ImportError:
@@ -103,7 +113,8 @@ def table(found: dict[str, list[Opinion]], options: str = "") -> str:
     lines = [
         "# A second solver confirms the proofs",
         "",
-        f"`python -m proofs.second_solver{options}` gives each query to cvc5 {cvc5.__version__}, with the ledger's lemmas, "
+        f"`python -m proofs.second_solver{options}` gives each query to cvc5 {cvc5.__version__}, "
+        "with the ledger's lemmas, "
         f"for {SECONDS:g} s in each of {len(STRATEGIES)} strategies and two orders.",
         "Where it does not decide, the proof rests on Z3 alone.",
         "",

@@ -1,8 +1,8 @@
 """Writes the pages of lemmas and of rules, and `raft.svg`: run `python -m proofs.study`.
 
-A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it uses from
-the ledger, and which of them it needs from the file of steps. The picture shows Raft's lemmas as a
-graph; its boxes lead to the sections of the page.
+A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
+uses from the ledger, and which of them it needs from the file of steps. The picture shows Raft's
+lemmas as a graph; its boxes lead to the sections of the page.
 """
 
 from __future__ import annotations
@@ -47,7 +47,8 @@ def page(name: str) -> str:
     by_topic = topics(needs)
     parts = [
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
-        "Written by `python -m proofs.study`. [How to read this page](README.md#how-to-read-a-lemma). "
+        "Written by `python -m proofs.study`. "
+        "[How to read this page](README.md#how-to-read-a-lemma). "
         f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
         " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
     ]

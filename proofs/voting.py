@@ -1,4 +1,5 @@
-"""Why Voting is safe: an inductive invariant of `spec/voting.py`, for any acceptors, ballots, values and quorums.
+"""Why Voting is safe: an inductive invariant of `spec/voting.py`, for any acceptors, ballots,
+values and quorums.
 
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Voting.tla`.
 """
@@ -18,10 +19,11 @@ class VotingProof(Voting):
 
     @lemma("safety")
     def votes_are_safe(self) -> bool:
-        """If an acceptor votes for a value in a ballot, no quorum has chosen or can still choose another value in a lower ballot.
+        """If an acceptor votes for a value in a ballot, no quorum has chosen or can still choose
+        another value in a lower ballot.
 
-        `vote_for` requires this of every vote (`ShowsSafeAt`). It stays true because `max_bal` never decreases. `agreement`
-        follows.
+        `vote_for` requires this of every vote (`ShowsSafeAt`). It stays true because `max_bal`
+        never decreases. `agreement` follows.
         """
         return all(
             any(not self.at_most(self.max_bal[a], b) and Vote(a, b, v) not in self.votes for a in q)

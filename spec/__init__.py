@@ -1,6 +1,7 @@
 """The protocols, each written once, beside its paper.
 
-Read them in this order. Each *refines* the one above it in its line: every step is a step of that protocol, or a stutter.
+Read them in this order. Each *refines* the one above it in its line: every step is a step of that
+protocol, or a stutter.
 
 - One value: `consensus`, `voting`, `paxos`.
 - A log: `consensus_log`, `multi_paxos`.
@@ -14,7 +15,8 @@ Three Rafts form a ladder. Each has all steps of the one above it, and `ionian p
 | `deployed_raft` | What does `impl/raft` add? `members.py` and `reads.py` are parts of it. |
 | `any_raft` | What else may a correct Raft do? |
 
-A network is a set of messages that only grows. Any message may arrive late, several times, in any order, or never.
+A network is a set of messages that only grows. Any message may arrive late, several times, in any
+order, or never.
 
 `quorums.py` has the quorum systems. Proofs assume only that any two quorums intersect.
 

@@ -1,7 +1,7 @@
 """A log of independent agreements: what Multi-Paxos is for, without acceptors, ballots or messages.
 
-Lamport, "Paxos Made Simple" (2001), section 3: the i-th command of the state machine is what the i-th instance of consensus
-chooses. `spec/multi_paxos.py` refines it.
+Lamport, "Paxos Made Simple" (2001), section 3: the i-th command of the state machine is what the
+i-th instance of consensus chooses. `spec/multi_paxos.py` refines it.
 """
 
 from __future__ import annotations
@@ -23,7 +23,9 @@ from spec.language import (
 
 
 class Slot(Sort):
-    """A place in the log. Instances do not depend on each other's order, so slots are interchangeable."""
+    """A place in the log. Instances do not depend on each other's order, so slots are
+    interchangeable.
+    """
 
 
 class ConsensusLog(Protocol):

@@ -1,4 +1,7 @@
-"""What earlier releases called some lemmas, variables and records. Commands and files may use both."""
+"""What earlier releases called some lemmas, variables and records.
+
+Commands and files may use both.
+"""
 
 from __future__ import annotations
 

@@ -1,9 +1,11 @@
-"""Multi-Paxos: Single-Decree Paxos in every slot of a log, with ballots and promises that hold for all slots at once.
+"""Multi-Paxos: Single-Decree Paxos in every slot of a log, with ballots and promises that hold for
+all slots at once.
 
-Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each command is one step of phase 2a
-in a slot of its choice, in any order and as many side by side as it likes. What a new leader proposes in a gap, a no-op,
-is a value like any other. Batches, retransmissions and the news of what is chosen are matters of an implementation: they
-add no state that safety depends on.
+Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each
+command is one step of phase 2a in a slot of its choice, in any order and as many side by side as it
+likes. What a new leader proposes in a gap, a no-op, is a value like any other. Batches,
+retransmissions and the news of what is chosen are matters of an implementation: they add no state
+that safety depends on.
 """
 
 from __future__ import annotations
@@ -130,7 +132,9 @@ class MultiPaxos(Protocol):
 
     @action("{a} votes for {m.value} in ballot {m.ballot} for slot {m.slot}")
     def phase_2b(self, a: Acceptor, m: Accept) -> None:
-        """Acceptor a votes for a proposal for one slot, which is a promise for all other slots, too."""
+        """Acceptor a votes for a proposal for one slot, which is a promise for all other slots,
+        too.
+        """
         require(m in self.accepts)
         require(self.at_most(self.max_bal[a], m.ballot), rule="keep the promise")
         self.max_bal[a] = m.ballot
@@ -146,7 +150,9 @@ class MultiPaxos(Protocol):
         return promised is None or promised <= b
 
     def safe_by_reports(self, b: Ballot, s: Slot, v: Value, q: Quorum[Acceptor]) -> bool:
-        """Whether no member of q reports a vote in slot s to ballot b, or v is the value of the highest vote reported."""
+        """Whether no member of q reports a vote in slot s to ballot b, or v is the value of the
+        highest vote reported.
+        """
         return not any(self.reports(m, b, s, q) for m in self.promises) or any(
             self.reports(m, b, s, q)
             and m.highest_vote is not None
@@ -171,7 +177,9 @@ class MultiPaxos(Protocol):
 
     @lane
     def summary(self, a: Acceptor) -> str:
-        """p1 v2@0 - = promised ballot 1; in the first slot voted for v2 in ballot 0, in the second for nothing."""
+        """p1 v2@0 - = promised ballot 1; in the first slot voted for v2 in ballot 0, in the second
+        for nothing.
+        """
         votes = [self.max_vote[a, s] for s in Slot]
         shown = " ".join("-" if v is None else f"{v.value}@{v.ballot}" for v in votes)
         return ("" if self.max_bal[a] is None else f"p{self.max_bal[a]} ") + (
@@ -215,7 +223,9 @@ class MultiPaxos(Protocol):
 
     @witness
     def a_vote_is_adopted(self) -> bool:
-        """A leader proposes a value that an acceptor voted for in an earlier ballot of the same slot."""
+        """A leader proposes a value that an acceptor voted for in an earlier ballot of the same
+        slot.
+        """
         return any(
             m.ballot < n.ballot and m.slot == n.slot and m.value == n.value
             for m in self.accepteds

@@ -1,10 +1,14 @@
-"""Does Paxos ever choose a value? Two proposers can stop each other for ever; one that is left alone succeeds.
+"""Does Paxos ever choose a value?
 
-In Paxos, ballots grow without end, so no state ever returns, and a finite search finds no endless run. But proposers and acceptors only
-compare ballots. This spec keeps the order of the proposers' present ballots, and for each acceptor which of them it still accepts. So its
-states are few, and a duel of two proposers is a loop.
+Two proposers can stop each other for ever; one that is left alone succeeds.
 
-Lamport, "Paxos Made Simple" (2001), section 2.4, describes the duel. Values are left out: `paxos.py` shows that they are safe.
+In Paxos, ballots grow without end, so no state ever returns, and a finite search finds no endless
+run. But proposers and acceptors only compare ballots. This spec keeps the order of the proposers'
+present ballots, and for each acceptor which of them it still accepts. So its states are few, and a
+duel of two proposers is a loop.
+
+Lamport, "Paxos Made Simple" (2001), section 2.4, describes the duel. Values are left out:
+`paxos.py` shows that they are safe.
 """
 
 from __future__ import annotations
@@ -49,7 +53,9 @@ class Proposers(Protocol):
     weakly_fair = ("promise(a, p)", "propose(p)", "accept(a, p)", "begin(p)", "choose_leader")
 
     answer: Map[tuple[Acceptor, Proposer], Answer]
-    """What each acceptor has done for each proposer's present ballot. REFUSED: it has promised a higher one."""
+    """What each acceptor has done for each proposer's present ballot. REFUSED: it has promised a
+    higher one.
+    """
     proposed: Map[Proposer, bool]
     """Whether the proposer has sent its value in its present ballot (phase 2a)."""
     newer: Map[tuple[Proposer, Proposer], bool]
@@ -69,7 +75,9 @@ class Proposers(Protocol):
 
     @action("{p} begins a ballot higher than all others")
     def begin(self, p: Proposer) -> None:
-        """Proposer p begins a new ballot, because its last one cannot succeed any more (phase 1a)."""
+        """Proposer p begins a new ballot, because its last one cannot succeed any more
+        (phase 1a).
+        """
         require(not self.chosen)
         require(self.leader is None or self.leader == p)
         require(is_quorum({a for a in Acceptor if self.answer[a, p] == Answer.REFUSED}, Acceptor))
@@ -110,7 +118,9 @@ class Proposers(Protocol):
 
     @action("only {p} goes on")
     def choose_leader(self, p: Proposer) -> None:
-        """The proposers agree that p goes on alone, for example because the others have waited for a random time."""
+        """The proposers agree that p goes on alone, for example because the others have waited for
+        a random time.
+        """
         require(self.leader is None)
         self.leader = p
 
@@ -147,5 +157,7 @@ class Proposers(Protocol):
 
     @eventually
     def a_value_is_chosen(self) -> bool:
-        """A value is chosen in the end. This needs fairness of `choose_leader`: without it, two proposers may stop each other for ever."""
+        """A value is chosen in the end. This needs fairness of `choose_leader`: without it, two
+        proposers may stop each other for ever.
+        """
         return self.chosen

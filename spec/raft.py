@@ -1,9 +1,10 @@
 """Raft: leader election and log replication, Figure 2 of the Raft paper.
 
-Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)" (2014); sections and
-figures below are those of this paper. Messages form grow-only sets: any of them may be delivered any number of times,
-in any order, or never. A step is one event at one node, handled to its end as Figure 2 says. Where the paper
-leaves room, or this text takes some, `docs/specs.md` says so.
+Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
+(2014); sections and figures below are those of this paper. Messages form grow-only sets: any of
+them may be delivered any number of times, in any order, or never. A step is one event at one node,
+handled to its end as Figure 2 says. Where the paper leaves room, or this text takes some,
+`docs/specs.md` says so.
 """
 
 from __future__ import annotations
@@ -62,7 +63,9 @@ class RequestVote:
 
 @record
 class VoteReply:
-    """A node answers a candidate (RequestVote RPC, results); it names the voter and the candidate."""
+    """A node answers a candidate (RequestVote RPC, results); it names the voter and
+    the candidate.
+    """
 
     term: Term
     voter: Node
@@ -84,7 +87,9 @@ class AppendEntries:
 
 @record
 class AppendReply:
-    """A follower answers the leader (AppendEntries RPC, results); match_index says which request it answers, 0 on failure."""
+    """A follower answers the leader (AppendEntries RPC, results); match_index says which request it
+    answers, 0 on failure.
+    """
 
     term: Term
     follower: Node
@@ -101,7 +106,9 @@ class Leadership:
 
 
 class Raft(Protocol):
-    """The nodes elect a leader for each term. The leader replicates its log and commits what a majority holds."""
+    """The nodes elect a leader for each term. The leader replicates its log and commits what a
+    majority holds.
+    """
 
     default_scope = Scope(node=3, term=2, index=2, value=1)
     default_reductions = frozenset({"symmetry", "eager"})
@@ -185,8 +192,11 @@ class Raft(Protocol):
 
     @action("{n} stands for election in term {self.current_term[n]}")
     def timeout(self, n: Node) -> None:
-        """Node n has not heard from a leader for too long and starts an election (section 5.2; Figure 2, Candidates)."""
-        # A leader has nobody to wait for; a candidate whose election came to nothing starts another.
+        """Node n has not heard from a leader for too long and starts an election (section 5.2;
+        Figure 2, Candidates).
+        """
+        # A leader has nobody to wait for; a candidate whose election came to nothing starts
+        # another.
         require(self.role[n] != Role.LEADER)
         self.current_term[n] = self.current_term[n] + 1
         self.role[n] = Role.CANDIDATE
@@ -198,7 +208,9 @@ class Raft(Protocol):
 
     @action("{m.candidate} -> {n}  RequestVote, term {m.term}")
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
-        """Node n answers a candidate's request (Figure 2, RequestVote RPC, receiver implementation)."""
+        """Node n answers a candidate's request (Figure 2, RequestVote RPC, receiver
+        implementation).
+        """
         require(m in self.vote_requests)
         # A candidate does not ask itself.
         require(n != m.candidate)
@@ -206,7 +218,8 @@ class Raft(Protocol):
         granted = self.grants_vote(n, m)
         if granted:
             self.voted_for[n] = m.candidate
-        # A denial in the candidate's own term tells it no more than a lost reply does, so none is recorded.
+        # A denial in the candidate's own term tells it no more than a lost reply does, so none is
+        # recorded.
         if granted or m.term < self.current_term[n]:
             self.vote_replies |= {VoteReply(self.current_term[n], n, m.candidate, granted)}
 
@@ -218,7 +231,8 @@ class Raft(Protocol):
         require(m.candidate == n)
         # A vote cast in an earlier term is not for this election.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it; otherwise only a vote granted to a candidate has an effect.
+        # A later term deposes whoever hears of it; otherwise only a vote granted to a candidate has
+        # an effect.
         require(
             m.term > self.current_term[n] or (self.role[n] == Role.CANDIDATE and m.vote_granted)
         )
@@ -228,7 +242,9 @@ class Raft(Protocol):
 
     @action("{n} WINS the election of term {self.current_term[n]}")
     def become_leader(self, n: Node) -> None:
-        """Candidate n wins the election (section 5.2; Figure 2, Leaders and volatile state on leaders)."""
+        """Candidate n wins the election (section 5.2; Figure 2, Leaders and volatile state on
+        leaders).
+        """
         require(self.role[n] == Role.CANDIDATE)
         # Two majorities share a node, and a node votes once in a term: so a term has one leader.
         require(self.has_quorum(n, self.votes_granted[n]), rule="leader needs a majority of votes")
@@ -249,10 +265,14 @@ class Raft(Protocol):
         self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
 
     @action(
-        "{n} sends AppendEntries: {', '.join(str(e.value) for e in self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}"
+        "{n} sends AppendEntries: "
+        "{', '.join(str(e.value) for e in self.log[n].window(self.next_index[n, peer] - 1, "
+        "last).entries) or 'no entries'}"
     )
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
-        """Leader n sends AppendEntries to a peer: its entries from next_index up to last, or none (section 5.3; Figure 2, Leaders)."""
+        """Leader n sends AppendEntries to a peer: its entries from next_index up to last, or none
+        (section 5.3; Figure 2, Leaders).
+        """
         require(self.role[n] == Role.LEADER)
         # Its own log is complete.
         require(peer != n)
@@ -273,16 +293,20 @@ class Raft(Protocol):
         }
 
     @action(
-        "{m.leader} -> {n}  AppendEntries, term {m.term}: {', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
+        "{m.leader} -> {n}  AppendEntries, term {m.term}: "
+        "{', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
     )
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """Node n answers an AppendEntries request (Figure 2, AppendEntries RPC, receiver implementation)."""
+        """Node n answers an AppendEntries request (Figure 2, AppendEntries RPC, receiver
+        implementation).
+        """
         require(m in self.append_requests)
         # A leader does not send to itself.
         require(n != m.leader)
         self.observe_term(n, m.term)
         if m.term < self.current_term[n] and in_force("ignore stale-term messages"):
-            # Receiver rule 1: a deposed leader is refused, and learns the later term from the reply.
+            # Receiver rule 1: a deposed leader is refused, and learns the later term from the
+            # reply.
             self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0))}
         else:
             # A term has one leader, so a leader never hears from another one of its own term.
@@ -297,16 +321,20 @@ class Raft(Protocol):
                 self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0))}
 
     @action(
-        "{m.follower} -> {n}  {'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}"
+        "{m.follower} -> {n}  "
+        "{'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}"
     )
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
-        """Leader n learns which entries a follower holds, or tries an earlier entry next (section 5.3; Figure 2, Leaders)."""
+        """Leader n learns which entries a follower holds, or tries an earlier entry next
+        (section 5.3; Figure 2, Leaders).
+        """
         require(m in self.append_replies)
         # No node answers itself.
         require(n != m.follower)
         # What a follower held in an earlier term may be overwritten by now.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it; otherwise the reply is for the leader of its term.
+        # A later term deposes whoever hears of it; otherwise the reply is for the leader of its
+        # term.
         require(m.term > self.current_term[n] or self.role[n] == Role.LEADER)
         self.observe_term(n, m.term)
         if self.role[n] == Role.LEADER:
@@ -325,10 +353,13 @@ class Raft(Protocol):
                 )
 
     @action(
-        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} (term {self.log[n][self.commit_index[n]].term})"
+        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} (term "
+        "{self.log[n][self.commit_index[n]].term})"
     )
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Leader n commits its next entry, because a majority holds entry i, at or after it (sections 5.3 and 5.4.2; Figure 2, Leaders)."""
+        """Leader n commits its next entry, because a majority holds entry i, at or after it
+        (sections 5.3 and 5.4.2; Figure 2, Leaders).
+        """
         require(self.role[n] == Role.LEADER)
         # There is something to commit, up to an entry of the log.
         require(self.commit_index[n] < i)
@@ -338,7 +369,8 @@ class Raft(Protocol):
             self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]})),
             rule="commit needs a majority",
         )
-        # An entry of an earlier term may still be overwritten although a majority holds it (Figure 8).
+        # An entry of an earlier term may still be overwritten although a majority holds it
+        # (Figure 8).
         require(
             self.log[n][i].term == self.current_term[n],
             rule="commit only entries of the current term",
@@ -352,7 +384,9 @@ class Raft(Protocol):
 
     @action("{n} restarts")
     def restart(self, n: Node) -> None:
-        """Node n crashes and restarts with what it had on stable storage: current_term, voted_for and the log."""
+        """Node n crashes and restarts with what it had on stable storage: current_term, voted_for
+        and the log.
+        """
         # A follower that knows of nothing committed has nothing to lose.
         require(
             self.role[n] != Role.FOLLOWER
@@ -361,7 +395,8 @@ class Raft(Protocol):
         )
         self.step_down(n)
         self.commit_index[n] = Index(0)
-        # Figure 2 has both on stable storage before a node answers: a forgotten vote could be cast again.
+        # Figure 2 has both on stable storage before a node answers: a forgotten vote could be cast
+        # again.
         if not in_force("votes and terms survive a restart"):
             self.current_term[n] = Term(0)
             self.voted_for[n] = None
@@ -369,7 +404,9 @@ class Raft(Protocol):
     # --- Parts of the steps
 
     def observe_term(self, n: Node, t: Term) -> None:
-        """A later term in any message makes a node its follower (section 5.1; Figure 2, All Servers)."""
+        """A later term in any message makes a node its follower (section 5.1; Figure 2, All
+        Servers).
+        """
         if t > self.current_term[n]:
             self.current_term[n] = t
             self.voted_for[n] = None
@@ -384,7 +421,9 @@ class Raft(Protocol):
             self.match_index[n, p] = Index(0)
 
     def store(self, n: Node, m: AppendEntries) -> None:
-        """Store the entries of an AppendEntries request, and its commit index (AppendEntries RPC, receiver rules 3 to 5)."""
+        """Store the entries of an AppendEntries request, and its commit index (AppendEntries RPC,
+        receiver rules 3 to 5).
+        """
         conflict = first(
             i
             for i in m.entries.indices()
@@ -394,16 +433,20 @@ class Raft(Protocol):
             # An entry of another term, and all that follow it, give way to the leader's (rule 3).
             self.log[n] = self.log[n].splice(conflict, m.entries)
         else:
-            # Only entries that are not there yet: an old request must not remove later entries (rule 4).
+            # Only entries that are not there yet: an old request must not remove later entries
+            # (rule 4).
             self.log[n] = self.log[n].extend(m.entries)
-        # Beyond the last entry that the request covers, the log may still differ from the leader's (rule 5).
+        # Beyond the last entry that the request covers, the log may still differ from the leader's
+        # (rule 5).
         covered = (
             m.entries.last if in_force("clamp the leader's commit index") else self.log[n].last
         )
         self.commit_index[n] = max(self.commit_index[n], min(m.leader_commit, covered))
 
     def grants_vote(self, n: Node, m: RequestVote) -> bool:
-        """Whether node n, with its term up to date, votes for the candidate (RequestVote RPC, receiver rules 1 and 2)."""
+        """Whether node n, with its term up to date, votes for the candidate (RequestVote RPC,
+        receiver rules 1 and 2).
+        """
         # A request of an earlier term is for an election that is over.
         timely = m.term == self.current_term[n] or not in_force("ignore stale-term messages")
         # A second vote in a term could elect a second leader.
@@ -423,10 +466,13 @@ class Raft(Protocol):
         )
 
     def follows_on(self, n: Node, m: AppendEntries) -> bool:
-        """Whether node n holds the entry before those of the request (AppendEntries RPC, receiver rule 2)."""
+        """Whether node n holds the entry before those of the request (AppendEntries RPC, receiver
+        rule 2).
+        """
         # A log has no gaps, whatever the rules.
         gapless = m.prev_log_index <= self.log[n].last
-        # Equal terms at one position mean equal logs up to it (section 5.3, Log Matching, by induction).
+        # Equal terms at one position mean equal logs up to it (section 5.3, Log Matching, by
+        # induction).
         return gapless and (
             self.term_at(n, m.prev_log_index) == m.prev_log_term
             or not in_force("AppendEntries consistency check")
@@ -444,7 +490,9 @@ class Raft(Protocol):
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed; F = follower, C = candidate."""
+        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed; F =
+        follower, C = candidate.
+        """
         terms = [str(entry.term) for entry in self.log[n].entries[-6:]]
         shown = " ".join(terms if len(terms) < 6 else ["..", *terms[-4:]])
         committed = f" c{self.commit_index[n]}" if self.commit_index[n] > 0 else ""
@@ -459,7 +507,9 @@ class Raft(Protocol):
 
     @action_property
     def leader_append_only(self, after: Raft) -> bool:
-        """A leader never overwrites or deletes entries in its log; it only appends (section 5.3)."""
+        """A leader never overwrites or deletes entries in its log; it only appends
+        (section 5.3).
+        """
         return all(
             i <= after.log[n].last and after.log[n][i] == self.log[n][i]
             for n in Node
@@ -469,7 +519,9 @@ class Raft(Protocol):
 
     @invariant
     def log_matching(self) -> bool:
-        """If two logs have an entry with the same index and term, they are identical up to that index (section 5.3)."""
+        """If two logs have an entry with the same index and term, they are identical up to that
+        index (section 5.3).
+        """
         return all(
             self.log[n][j] == self.log[p][j]
             for n in Node
@@ -483,7 +535,9 @@ class Raft(Protocol):
 
     @invariant
     def leader_completeness(self) -> bool:
-        """An entry committed in a term is in the log of every leader of a later term (section 5.4)."""
+        """An entry committed in a term is in the log of every leader of a later term
+        (section 5.4).
+        """
         return all(
             i <= self.log[n].last and self.log[n][i] == self.committed[i]
             for n in Node
@@ -494,7 +548,9 @@ class Raft(Protocol):
 
     @invariant
     def state_machine_safety(self) -> bool:
-        """Up to its commit index, a node's log equals the committed log, so no two nodes apply different entries (section 5.4.3)."""
+        """Up to its commit index, a node's log equals the committed log, so no two nodes apply
+        different entries (section 5.4.3).
+        """
         return all(
             i <= self.committed.last and self.log[n][i] == self.committed[i]
             for n in Node
@@ -547,7 +603,9 @@ class Raft(Protocol):
 
     @invariant
     def state_matches_role(self) -> bool:
-        """Only candidates count votes. Only leaders keep next_index and match_index, and next_index is greater than match_index."""
+        """Only candidates count votes. Only leaders keep next_index and match_index, and next_index
+        is greater than match_index.
+        """
         return all(
             (self.votes_granted[n] == Set() or self.role[n] == Role.CANDIDATE)
             and all(
@@ -598,7 +656,8 @@ class Raft(Protocol):
             for n in Node
         )
 
-    # --- Bounds on a search: each may hide violations and is in force only where the command line names it
+    # --- Bounds on a search: each may hide violations and is in force only where the command line
+    # names it
 
     @constraint
     def one_candidate_per_term(self) -> bool:
@@ -632,7 +691,9 @@ class Raft(Protocol):
 
     @constraint
     def no_restarts(self) -> bool:
-        """No candidate or leader crashes (a follower that voted for itself has been one in this term)."""
+        """No candidate or leader crashes (a follower that voted for itself has been one in this
+        term).
+        """
         return all(self.role[n] != Role.FOLLOWER or self.voted_for[n] != n for n in Node)
 
     @constraint
@@ -644,7 +705,9 @@ class Raft(Protocol):
 
     @constraint
     def no_heartbeats_of_new_leaders(self) -> bool:
-        """A leader sends AppendEntries only if it includes, or follows, an entry of an earlier term."""
+        """A leader sends AppendEntries only if it includes, or follows, an entry of an earlier
+        term.
+        """
         return all(m.prev_log_index > 0 or m.entries.last > 0 for m in self.append_requests)
 
     # --- Quorums

@@ -1,8 +1,9 @@
 """The replicated log: what Raft is for, without nodes, elections or messages.
 
-Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)" (2014), section 2:
-consensus keeps one log of commands on which all nodes agree. Here that log is a single sequence to which agreed
-entries are added, one at a time, and from which nothing is ever taken. `spec/raft.py` refines it.
+Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
+(2014), section 2: consensus keeps one log of commands on which all nodes agree. Here that log is a
+single sequence to which agreed entries are added, one at a time, and from which nothing is ever
+taken. `spec/raft.py` refines it.
 """
 
 from __future__ import annotations
@@ -32,7 +33,9 @@ class Term(Ordered, zero=True):
 
 
 class Index(Position):
-    """A position in a log: 0 before the first entry, 1 to the greatest length, and one beyond it."""
+    """A position in a log: 0 before the first entry, 1 to the greatest length, and one
+    beyond it.
+    """
 
 
 @record

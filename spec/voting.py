@@ -1,8 +1,8 @@
 """Voting: how a quorum of acceptors chooses a value in a ballot, still without messages.
 
-The middle of Lamport's ladder (`Voting.tla` in the TLA+ examples). A vote is cast only where it is safe: where no
-lower ballot can still choose another value. Acceptors look at each other's votes directly; `spec/paxos.py` replaces
-that by messages.
+The middle of Lamport's ladder (`Voting.tla` in the TLA+ examples). A vote is cast only where it is
+safe: where no lower ballot can still choose another value. Acceptors look at each other's votes
+directly; `spec/paxos.py` replaces that by messages.
 """
 
 from __future__ import annotations
@@ -96,7 +96,9 @@ class Voting(Protocol):
         return any(w.acceptor == a and w.ballot == b for w in self.votes)
 
     def shows_safe(self, q: Quorum[Acceptor], b: Ballot, v: Value) -> bool:
-        """`ShowsSafeAt`: q has promised b, and v is the value of the highest ballot below b in which a member voted, if any."""
+        """`ShowsSafeAt`: q has promised b, and v is the value of the highest ballot below b in
+        which a member voted, if any.
+        """
         promised = all(not self.below(self.max_bal[a], b) for a in q)
         return promised and (
             not any(self.voted_in(a, c) for a in q for c in Ballot if c < b)

@@ -4,7 +4,8 @@ MOST = """
 import re, resource, sys
 from pathlib import Path
 def most():
-    if sys.platform == "linux":  # where `ru_maxrss` also counts the parent, as it was when this process began
+    if sys.platform == "linux":  # where `ru_maxrss` also counts the parent, \
+as it was when this process began
         return int(re.search(r"VmHWM:\\s*(\\d+)", Path("/proc/self/status").read_text())[1]) * 1024
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
 """

@@ -63,7 +63,9 @@ def in_parts(
 
 @contextmanager
 def without_memory() -> Iterator[None]:
-    """After each slice, a saved search forgets all fingerprints but those of the present level; it always keeps its rows on disk."""
+    """After each slice, a saved search forgets all fingerprints but those of the present level; it
+    always keeps its rows on disk.
+    """
     with (
         patch.object(memory, "held", lambda: 1 << 50),
         patch.object(memory, "end_above", lambda limit, needed: None),

@@ -24,7 +24,9 @@ os.execv(sys.executable, [sys.executable, "-m", "ionian", *sys.argv[1:]])
 
 
 def interrupted(command: list[str], cache: Path, ready: Callable[[str], bool]) -> tuple[int, str]:
-    """Run a command at a terminal of its own, press Ctrl-C once it is `ready` (judged by what it has shown); its exit status and all it showed."""
+    """Run a command at a terminal of its own, press Ctrl-C once it is `ready` (judged by what it
+    has shown); its exit status and all it showed.
+    """
     pty = pytest.importorskip("pty", reason="terminals of Unix")
     ours, theirs = pty.openpty()
     process = subprocess.Popen(

@@ -1,4 +1,6 @@
-"""An installed package without `py.typed` is `Any` to mypy, and so is all that `ionian` takes from it."""
+"""An installed package without `py.typed` is `Any` to mypy, and so is all that `ionian` takes from
+it.
+"""
 
 import tomllib
 from pathlib import Path

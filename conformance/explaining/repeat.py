@@ -1,12 +1,15 @@
 """Repeats a changed run, so that the events that are left still mean the same.
 
-A cluster's call depends on all calls before it. It names a message by its position on a link, and a timer expires after a certain number of ticks.
-So a run that is shortened consists of steps (`Step`), which say what is meant:
+A cluster's call depends on all calls before it. It names a message by its position on a link, and a
+timer expires after a certain number of ticks. So a run that is shortened consists of steps
+(`Step`), which say what is meant:
 
 - `deliver`, `redeliver` and `lose` name a message by its kind and by the step that caused it.
   If this step is gone, the message of the nearest step stands for it.
-- `expire`: the node's clock ticks until its role or term changes. `resend`: it ticks until the node has something to send.
-- Disk writes may be left out. A node then writes when one of its messages is needed, and at the end of the run.
+- `expire`: the node's clock ticks until its role or term changes. `resend`: it ticks until the node
+  has something to send.
+- Disk writes may be left out. A node then writes when one of its messages is needed, and at the end
+  of the run.
 - `any`: a random step that is possible at this moment.
 """
 
@@ -30,7 +33,9 @@ _BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect", 
 """The methods of ScriptedCluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
-"""The kind of a message, the number of the step that caused it, and its own number among those of this step, kind and link."""
+"""The kind of a message, the number of the step that caused it, and its own number among those of
+this step, kind and link.
+"""
 
 
 class Step(NamedTuple):
@@ -132,7 +137,10 @@ class Repetition:
                 getattr(c, name)(*arguments)
 
     def _any(self, random: Random) -> Move:
-        """A random move. Most deliver a message, above all a new one of the node that acted last."""
+        """A random move.
+
+        Most deliver a message, above all a new one of the node that acted last.
+        """
         c = self.cluster
         n = [*self._causes][-1] if random.random() < 0.5 else random.choice([*c.hosts])
         if c.hosts[n].node is None:

@@ -1,11 +1,14 @@
 """Finds a short run that fails like a given one.
 
-1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`delta_debugging.py`). This ends at a run that needs each of its steps.
-2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try another end, or begin a new run. Go on from each variation
-   that fails and is about as short. Stop when many variations have gained nothing.
+1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`delta_debugging.py`).
+   This ends at a run that needs each of its steps.
+2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try
+   another end, or begin a new run. Go on from each variation that fails and is about as short. Stop
+   when many variations have gained nothing.
 3. **Polish.** Leave out single calls of the shortest run. Afterwards it needs each of them.
 
-The search counts events, not seconds. So it ends with the same run on every machine. It does not prove that no shorter run exists.
+The search counts events, not seconds. So it ends with the same run on every machine. It does not
+prove that no shorter run exists.
 """
 
 from __future__ import annotations
@@ -28,13 +31,19 @@ from conformance.making.quorums import Weighted
 from conformance.making.runs import Runs
 
 _PATIENCE = 100
-"""Variations stop after so many events without a gain, times the square of the shortest run's length."""
+"""Variations stop after so many events without a gain, times the square of the shortest run's
+length.
+"""
 _MOST_EVENTS = 400_000
-"""Variations stop after so many events in all. After three times as many, the whole search stops."""
+"""Variations stop after so many events in all. After three times as many, the whole
+search stops.
+"""
 _LONG = 300
 """A run with more events takes long to shorten. A new run may get there sooner."""
 _SLACK = 4
-"""The search goes on from a variation that has at most so many events more than the shortest run."""
+"""The search goes on from a variation that has at most so many events more than the
+shortest run.
+"""
 _KINDS: tuple[Callable[[Step], Hashable], ...] = (
     lambda step: step.move[0] in WRITES or step.move[0],
     lambda step: (step.move[0] in WRITES or step.move[0], step.move[1]),
@@ -55,11 +64,15 @@ class _TooLong(Exception):
 
 
 def shorten(failure: Failure, runs: Runs) -> Failure:
-    """Find a shorter run with a failure of the same kind. Ctrl-C ends the search with the shortest run so far."""
+    """Find a shorter run with a failure of the same kind.
+
+    Ctrl-C ends the search with the shortest run so far.
+    """
     kind = type(failure.error)
     if not failure.play.moves or type(failure.play.replay()[0]) is not kind:
         return failure  # a duty holds only for the whole run in which it is demanded
-    # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a second one makes the whole check each time.
+    # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
+    # second one makes the whole check each time.
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
         search, finished = _Search(failure.play, kind, runs), False
         with suppress(KeyboardInterrupt, _TooLong), hurry:
@@ -81,7 +94,10 @@ def shorten(failure: Failure, runs: Runs) -> Failure:
 
 
 class _Search:
-    """The search for a shorter run. `found` holds each failing run that was simpler than all before it."""
+    """The search for a shorter run.
+
+    `found` holds each failing run that was simpler than all before it.
+    """
 
     def __init__(self, play: Play, kind: type[Exception], runs: Runs) -> None:
         self.found, self._kind, self._runs = [play], kind, runs
@@ -175,7 +191,10 @@ class _Search:
                 shrunk = True
 
     def _simpler(self, run: _Run) -> Iterator[_Run]:
-        """The run with fewer faults at its end, with simpler settings, or without a node. Another node may do what this one did."""
+        """The run with fewer faults at its end, with simpler settings, or without a node.
+
+        Another node may do what this one did.
+        """
         play, steps = run
         if steps and steps[-1].move[0] == "recover":
             number, (_, world) = steps[-1]

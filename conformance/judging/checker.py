@@ -1,4 +1,6 @@
-"""The checker that all protocols share: it compares the state of a run of the spec with that of an implementation, and describes what differs."""
+"""The checker that all protocols share: it compares the state of a run of the spec with that of an
+implementation, and describes what differs.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +19,9 @@ from spec.language.errors import IonianError
 from spec.language.values import show
 
 HUGE = 1 << 40
-"""A scope that no run exceeds. A run enumerates no terms, ballots, indices or values, so a large scope costs nothing."""
+"""A scope that no run exceeds. A run enumerates no terms, ballots, indices or values, so a large
+scope costs nothing.
+"""
 CHECK_OFF = "a check is off: "
 """Counted in `Outcome.covered`, with the words for that check after it."""
 
@@ -28,7 +32,9 @@ Sent: TypeAlias = Collection[tuple[str, Any]]
 
 
 class Unreadable(IonianError):
-    """A node lacks an attribute that the checker reads. This says nothing about whether the node follows the spec.
+    """A node lacks an attribute that the checker reads.
+
+    This says nothing about whether the node follows the spec.
 
     Args:
         error: names the attribute.
@@ -37,13 +43,18 @@ class Unreadable(IonianError):
 
     def __init__(self, error: AttributeError, contract: type) -> None:
         super().__init__(
-            f"{type(error.obj).__name__} has no attribute `{error.name}`, which the checker reads. Restore it, or add a property of this name. "
-            f"{contract.__name__} in {contract.__module__.replace('.', '/')}.py lists all that the checker reads"
+            f"{type(error.obj).__name__} has no attribute `{error.name}`, which the checker reads. "
+            "Restore it, or add a property of this name. "
+            f"{contract.__name__} in {contract.__module__.replace('.', '/')}.py lists all that the "
+            "checker reads"
         )
 
 
 class WrongEvent(Exception):
-    """The present event is wrong, and no variable of the spec shows it. The checker turns the message into a RefinementViolation."""
+    """The present event is wrong, and no variable of the spec shows it.
+
+    The checker turns the message into a RefinementViolation.
+    """
 
     def __init__(self, wrong: str = "", rule: str = "") -> None:
         super().__init__(wrong)
@@ -67,11 +78,17 @@ class RefinementChecker(ABC):
 
     @abstractmethod
     def __call__(self, event: events.Event) -> None:
-        """Check the state after an event. RefinementViolation if no steps of the spec lead there."""
+        """Check the state after an event.
+
+        RefinementViolation if no steps of the spec lead there.
+        """
 
     @abstractmethod
     def abstract_state(self) -> Hashable:
-        """The spec's state without the names of nodes and the size of numbers. It guides the search for runs, and decides no verdict."""
+        """The spec's state without the names of nodes and the size of numbers.
+
+        It guides the search for runs, and decides no verdict.
+        """
 
     def covered(self) -> Collection[str]:
         """The optional checks that this run has had."""
@@ -90,7 +107,9 @@ class RefinementChecker(ABC):
         differences: Sequence[Difference],
         note: str,
     ) -> RefinementViolation:
-        """Describe an event that the spec does not allow. The checker of a protocol adds what else it knows.
+        """Describe an event that the spec does not allow.
+
+        The checker of a protocol adds what else it knows.
 
         Args:
             event: the event.
@@ -122,7 +141,9 @@ def different_cells(run: Run, mapped: Cells) -> list[Difference]:
 
 
 def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
-    """The messages that a node has sent and the spec has not. If there are any, also those that the spec sent instead since a mark.
+    """The messages that a node has sent and the spec has not.
+
+    If there are any, also those that the spec sent instead since a mark.
 
     A message that only the spec sends is no difference: the network could have lost it.
     """
@@ -146,7 +167,9 @@ def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
 
 
 def changed_cells(run: Run, mapped: Cells) -> list[str]:
-    """The cells that an event changed, from the spec's value before it to the implementation's after it."""
+    """The cells that an event changed, from the spec's value before it to the implementation's
+    after it.
+    """
     return [
         f"{d.variable}[{d.key}]: {show(d.spec)} -> {show(d.implementation)}"
         for d in different_cells(run, mapped)

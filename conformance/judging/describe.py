@@ -42,7 +42,10 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
         case events.ChangeMembers(voters=voters, learners=learners):
             return f"{node} starts a change to {describe_members(Members(voters, (), learners))}"
         case events.ReportSnapshot(follower=follower, delivered=delivered):
-            return f"{node} learns that its snapshot for n{follower} was {'delivered' if delivered else 'lost'}"
+            return (
+                f"{node} learns that its snapshot for n{follower} was "
+                f"{'delivered' if delivered else 'lost'}"
+            )
         case events.Compact(index=index):
             return f"{node} compacts its log up to index {index}"
         case events.BeginWrite(messages=sent):
@@ -97,7 +100,10 @@ def _effect(fault: faults.Fault) -> str:
         case faults.OneWay(side=side):
             return f"messages from {node_names(side)} to the other nodes lost"
         case faults.Unreliable(loss=loss, duplication=duplication, reordering=reordering):
-            return f"messages lost ({loss:.0%}), duplicated ({duplication:.0%}) and reordered ({reordering:.0%})"
+            return (
+                f"messages lost ({loss:.0%}), duplicated ({duplication:.0%}) and reordered "
+                f"({reordering:.0%})"
+            )
         case faults.SlowDisk(host=host, factor=factor):
             return f"disk of n{host} {factor:g} times slower"
         case faults.Drift(host=host, factor=factor):
@@ -151,7 +157,10 @@ def _value(value: object) -> str:
         case Entries(terms=[]):
             return "none"
         case Entries():
-            return f"{_range(value.first_index, value.last_index)} (term {_range(value.terms[0], value.terms[-1])})"
+            return (
+                f"{_range(value.first_index, value.last_index)} (term "
+                f"{_range(value.terms[0], value.terms[-1])})"
+            )
         case Snapshot():
             return f"up to {value.last_index} (term {value.last_term})"
         case Ballot():
@@ -161,12 +170,16 @@ def _value(value: object) -> str:
 
 
 def name_nodes(text: str) -> str:
-    """A text with each node as `n1`, also where a Paxos spec says `a1` and the implementation `node 1`."""
+    """A text with each node as `n1`, also where a Paxos spec says `a1` and the implementation
+    `node 1`.
+    """
     return re.sub(r"\b(?:a|node )(\d+)\b", r"n\1", text)
 
 
 def capitalized(sentence: str) -> str:
-    """A sentence with a capital first letter, unless it starts with the name of a node or with bytes."""
+    """A sentence with a capital first letter, unless it starts with the name of a node or with
+    bytes.
+    """
     return sentence if re.match(r"n\d|b'", sentence) else sentence[0].upper() + sentence[1:]
 
 

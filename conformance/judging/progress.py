@@ -1,24 +1,30 @@
-"""Judges progress: does a cluster serve its clients once the faults have ended, also where some of them stay?
+"""Judges progress: does a cluster serve its clients once the faults have ended, also where some of
+them stay?
 
 The specs have no liveness properties. This test stands in for them.
 
-**What is promised.** A cluster serves clients as long as a quorum of its nodes is up and can talk, and messages arrive well within an
-election timeout. So the world after a run may keep a few faults for good (`World`). In each world:
-- One command is applied by every node that the leader can talk to, also if no other command follows. The same holds for several at once.
+**What is promised.** A cluster serves clients as long as a quorum of its nodes is up and can talk,
+and messages arrive well within an election timeout. So the world after a run may keep a few faults
+for good (`World`). In each world:
+- One command is applied by every node that the leader can talk to, also if no other command
+  follows. The same holds for several at once.
 - A read is answered at each of these nodes.
-- After a transfer of leadership, also one that fails, the leader accepts commands again. Without faults, a transfer that is asked for
-  again and again succeeds.
+- After a transfer of leadership, also one that fails, the leader accepts commands again. Without
+  faults, a transfer that is asked for again and again succeeds.
 - In the end, these nodes have applied the same commands.
 
 Then everything is repaired, and all nodes must serve and catch up.
 
-**When a client asks again.** A node may refuse a command or a read. A change of leader may lose one. In both cases the client asks again.
-As long as one leader keeps its term, it does not ask again: what this leader has accepted must happen without another push.
+**When a client asks again.** A node may refuse a command or a read. A change of leader may lose
+one. In both cases the client asks again. As long as one leader keeps its term, it does not ask
+again: what this leader has accepted must happen without another push.
 
-**One link cut in one direction.** The leader may be the node that is not heard. Then its silent follower starts elections. With PreVote
-or CheckQuorum the others ignore it; without them it ends terms until another node leads. Both ways the cluster serves clients, but only if
-every node can still talk to a quorum. Otherwise a leader may stay that reaches too few (Ng, Haridi and Carbone, "Omni-Paxos", EuroSys
-2023, section 2), and Raft and Multi-Paxos promise nothing. So a link is cut only where each node keeps a quorum.
+**One link cut in one direction.** The leader may be the node that is not heard. Then its silent
+follower starts elections. With PreVote or CheckQuorum the others ignore it; without them it ends
+terms until another node leads. Both ways the cluster serves clients, but only if every node can
+still talk to a quorum. Otherwise a leader may stay that reaches too few (Ng, Haridi and Carbone,
+"Omni-Paxos", EuroSys 2023, section 2), and Raft and Multi-Paxos promise nothing. So a link is cut
+only where each node keeps a quorum.
 
 Single-Decree Paxos has no leader. There, each node that is asked learns the chosen value.
 """
@@ -40,15 +46,21 @@ from impl.paxos.quorums import majority
 from model_check.behaviour.wording import listed
 
 PATIENCE = 1_000
-"""A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for at most a fifth."""
+"""A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for
+at most a fifth.
+"""
 _ROUNDS = 16
 """In one tick, messages can be written and delivered this many times."""
 _SLOW = 3
-"""A slow disk or link takes this many rounds. So a follower's reply can overtake the leader's own write."""
+"""A slow disk or link takes this many rounds. So a follower's reply can overtake the leader's own
+write.
+"""
 _MISSED = 8
 """A slow clock misses one tick of so many."""
 _AGAIN = 30
-"""A node that is not the leader may pass a request to a former leader. Its client asks again after this many ticks."""
+"""A node that is not the leader may pass a request to a former leader. Its client asks again after
+this many ticks.
+"""
 _TOGETHER = 5
 """The number of commands that arrive at once."""
 
@@ -59,7 +71,8 @@ class Stuck(Exception):
     Args:
         wait: who waits for what.
         nodes: the state of each node, and a leader's view of its followers, in lines.
-        since: what has happened since clients were last served; empty if they were never served after the run.
+        since: what has happened since clients were last served; empty if they were never served
+            after the run.
     """
 
     def __init__(self, wait: str, nodes: Sequence[str] = (), since: Sequence[str] = ()) -> None:
@@ -86,7 +99,9 @@ class World:
     slow_clock: int | None = None
     """This node's clock misses some ticks."""
     brief: bool = False
-    """Clients send only one command, and the faults never end. This is cheap enough for the end of every run."""
+    """Clients send only one command, and the faults never end. This is cheap enough for the end of
+    every run.
+    """
     same_members: bool = False
     """Where members can change, no further change is asked for."""
 
@@ -176,7 +191,10 @@ def draw_world(random: Random, cluster: DrivenCluster) -> World:
 
 
 def bare_majority(random: Random, cluster: DrivenCluster) -> World:
-    """A brief world in which as many nodes as possible are down. Each of the others is then needed."""
+    """A brief world in which as many nodes as possible are down.
+
+    Each of the others is then needed.
+    """
     ids = sorted(
         cluster.hosts,
         key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()),
@@ -197,7 +215,11 @@ def _survives_a_cut(cluster: DrivenCluster, down: Sequence[int]) -> bool:
 
 
 def demand_progress(cluster: DrivenCluster, world: World) -> None:
-    """Let clients use the cluster in a world. Then let other nodes be down instead, the leader first, and then none. Stuck if clients wait for ever."""
+    """Let clients use the cluster in a world.
+
+    Then let other nodes be down instead, the leader first, and then none. Stuck if clients wait for
+    ever.
+    """
     # A shortened run may have fewer nodes than the one for which the world was sampled.
     if not _quorums(cluster)(frozenset(cluster.hosts) - {*world.down}):
         world = replace(world, down=())
@@ -265,7 +287,10 @@ class Clients:
             self._use_paxos()
 
     def _use_log(self) -> None:
-        """Read, write and transfer leadership. The first read comes before any command, which could help it."""
+        """Read, write and transfer leadership.
+
+        The first read comes before any command, which could help it.
+        """
         if self.world.brief:
             self._write(1)
             return
@@ -330,7 +355,8 @@ class Clients:
                 ]
                 if without:
                     missing[command] = (
-                        f"{node_names(without)} {'has' if len(without) == 1 else 'have'} still not applied it"
+                        f"{node_names(without)} {'has' if len(without) == 1 else 'have'} still "
+                        "not applied it"
                     )
                 else:
                     del missing[command]
@@ -354,7 +380,9 @@ class Clients:
         self._wait("read", at, ask, done, lambda: "has still not answered it")
 
     def _transfer(self, targets: Sequence[int]) -> None:
-        """Ask the leader to hand over to the first other node of these, if the protocol knows transfers."""
+        """Ask the leader to hand over to the first other node of these, if the protocol knows
+        transfers.
+        """
         leader = leader_of(self.cluster)
         target = next((n for n in targets if n != leader), None)
         if leader is not None and target is not None and hasattr(self.cluster, "transfer"):
@@ -371,11 +399,15 @@ class Clients:
                 self.cluster.transfer(leader, target)  # type: ignore[attr-defined]  # the caller has looked
             self._tick()
         raise self._stuck(
-            f"no leader has handed over to n{target} for {self.cluster.patience:,} ticks, though it was asked every {_AGAIN} ticks"
+            f"no leader has handed over to n{target} for {self.cluster.patience:,} ticks, "
+            f"though it was asked every {_AGAIN} ticks"
         )
 
     def _compare(self) -> None:
-        """All nodes that have applied the last command must have applied the same ones before it. A repetition of it may still be on its way."""
+        """All nodes that have applied the last command must have applied the same ones before it.
+
+        A repetition of it may still be on its way.
+        """
         first, *others = self._connected()
         commands = self.cluster.hosts[first].machine.commands
         for n in others:
@@ -385,7 +417,8 @@ class Clients:
             )
             if place is not None:
                 raise self._stuck(
-                    f"n{first} and n{n} have applied different commands, from number {place + 1:,} on"
+                    f"n{first} and n{n} have applied different commands, "
+                    f"from number {place + 1:,} on"
                 )
 
     def _wait(
@@ -396,7 +429,10 @@ class Clients:
         done: Callable[[], bool],
         missing: Callable[[], str],
     ) -> None:
-        """Ask until a node accepts, and wait until the request is done. Ask again only after a change of leader."""
+        """Ask until a node accepts, and wait until the request is done.
+
+        Ask again only after a change of leader.
+        """
         accepted, asked = None, 0
         for number in range(self.cluster.patience):
             now = leadership(self.cluster)

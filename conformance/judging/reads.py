@@ -1,11 +1,12 @@
 """Checks that reads are linearizable.
 
-The index at which a read is answered must cover everything that was committed when the read arrived (Raft: dissertation, section 6.4;
-Multi-Paxos: `impl/multi_paxos/reads.py`).
+The index at which a read is answered must cover everything that was committed when the read arrived
+(Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi_paxos/reads.py`).
 
-A stale answer needs a rare run: other nodes must commit at just the right time. So the checker also refuses an answer that is right by luck.
-Since the read arrived, the node must have heard from a member of each quorum, directly or through others. Otherwise this quorum could have committed
-more, and the node would give the same answer. Vector clocks tell whom a node has heard from.
+A stale answer needs a rare run: other nodes must commit at just the right time. So the checker also
+refuses an answer that is right by luck. Since the read arrived, the node must have heard from a
+member of each quorum, directly or through others. Otherwise this quorum could have committed more,
+and the node would give the same answer. Vector clocks tell whom a node has heard from.
 """
 
 from __future__ import annotations
@@ -21,7 +22,10 @@ from model_check.behaviour.wording import counted
 
 
 class Reads:
-    """The reads of a run with the nodes 1, 2 and so on. Its time is the number of reads that have arrived."""
+    """The reads of a run with the nodes 1, 2 and so on.
+
+    Its time is the number of reads that have arrived.
+    """
 
     def __init__(self, nodes: Collection[int], is_quorum: Callable[[frozenset[int]], bool]) -> None:
         self._is_quorum = is_quorum
@@ -76,12 +80,14 @@ class Reads:
             if answer.read_index < committed:
                 return (
                     f"stale read: {answer.context!r} may be answered at index {answer.read_index}, "
-                    f"but {counted(committed, 'entry was', 'entries were')} committed when it arrived"
+                    f"but {counted(committed, 'entry was', 'entries were')} committed "
+                    "when it arrived"
                 )
             unheard = self._unheard(n, answer.context)
             if self._could_commit(answer.context, frozenset(unheard)):
                 return (
-                    f"a stale read is possible: n{n} answers {answer.context!r}, but its news from {node_names(unheard)} is older than this read. "
+                    f"a stale read is possible: n{n} answers {answer.context!r}, but its news from "
+                    f"{node_names(unheard)} is older than this read. "
                     "That quorum could have committed more"
                 )
         return ""

@@ -41,14 +41,18 @@ class CloseStep:
 
 
 def brief_searches() -> AbstractContextManager[object]:
-    """Search less for other steps than the hinted ones, and describe no violation. A correct run may then be refused, so what is found needs a second look."""
+    """Search less for other steps than the hinted ones, and describe no violation.
+
+    A correct run may then be refused, so what is found needs a second look.
+    """
     return patch.object(StepSearch, "budget", _BRIEF)
 
 
 class StepSearch:
     """Takes steps in a run of the spec: hinted ones, or others that lead to a given state.
 
-    Each step is checked by the spec's own guards. So a wrong hint can cause a false alarm, but never hide an error.
+    Each step is checked by the spec's own guards. So a wrong hint can cause a false alarm, but
+    never hide an error.
     """
 
     budget: ClassVar[int] = BUDGET
@@ -68,7 +72,10 @@ class StepSearch:
         return self.take_any(action, [arguments])
 
     def take_any(self, action: str, choices: Iterable[tuple[Any, ...]]) -> bool:
-        """Take the first step that the spec allows. If it allows none, remember the refusal of one that came furthest."""
+        """Take the first step that the spec allows.
+
+        If it allows none, remember the refusal of one that came furthest.
+        """
         refused = []
         for arguments in choices:
             if self.run.take(action, *arguments):
@@ -82,7 +89,9 @@ class StepSearch:
     def reach(
         self, goal: Callable[[], bool], candidates: Candidates, node: Any, without: Collection[str]
     ) -> bool:
-        """Take as few steps of one node as reach a goal. If no sequence tried does, take none and return False.
+        """Take as few steps of one node as reach a goal.
+
+        If no sequence tried does, take none and return False.
 
         Args:
             goal: whether the run is in the wanted state.
@@ -120,7 +129,8 @@ class StepSearch:
     def closest_steps(
         self, variables: Collection[str], candidates: Candidates, node: Any
     ) -> list[CloseStep]:
-        """For each action that writes one of some variables, the step that gets furthest, of all arguments tried.
+        """For each action that writes one of some variables, the step that gets furthest, of all
+        arguments tried.
 
         Args:
             variables: the variables that differ.

@@ -1,4 +1,6 @@
-"""What the nodes of a cluster know, in words: whom each follows, how far its log is, and what a leader waits for."""
+"""What the nodes of a cluster know, in words: whom each follows, how far its log is, and what a
+leader waits for.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +42,9 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
         log += f", {describe_members(node.members)}"
     if node.role is not raft.Role.LEADER:
         votes = (
-            f", with votes from {node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}"
+            ", "
+            "with votes from "
+            f"{node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}"
             if node.votes
             else ""
         )
@@ -50,7 +54,8 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
     )
     window = node.config.max_inflight
     return [f"n{n} leads term {node.current_term}{transfer}: {log}"] + [
-        f"  sees n{p.id}: {p.flow.value}, match_index {p.match_index}, next_index {p.next_index}, {len(p.inflight)} of {window} in flight"
+        f"  sees n{p.id}: {p.flow.value}, match_index {p.match_index}, next_index {p.next_index}, "
+        f"{len(p.inflight)} of {window} in flight"
         for p in node.followers
     ]
 

@@ -32,7 +32,10 @@ class Difference:
     def sentence(self, words: Mapping[str, str]) -> str:
         """What the implementation did wrong. `words` translates the ballots of the spec."""
         if self.spec == NO_MESSAGE:
-            return f"the implementation sent {_shown(self.implementation)}; the spec does not send it here"
+            return (
+                f"the implementation sent {_shown(self.implementation)}; "
+                "the spec does not send it here"
+            )
         if self.implementation == NOT_SENT:
             return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
         verb = (
@@ -60,14 +63,22 @@ class Difference:
 
     def __str__(self) -> str:
         if self.spec == NO_MESSAGE:
-            return f"{self.variable}: the implementation sent {_shown(self.implementation)}, the spec did not"
+            return (
+                f"{self.variable}: the implementation sent {_shown(self.implementation)}, "
+                "the spec did not"
+            )
         if self.implementation == NOT_SENT:
             return f"{self.variable}: the spec sent {_shown(self.spec)}, the implementation did not"
-        return f"{self._label}: the spec has {_shown(self.spec)}, the implementation {_shown(self.implementation)}"
+        return (
+            f"{self._label}: the spec has {_shown(self.spec)}, the implementation "
+            f"{_shown(self.implementation)}"
+        )
 
 
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
-    """The wrong fields of a node's message, if the spec sends a message of the same kind; otherwise empty."""
+    """The wrong fields of a node's message, if the spec sends a message of the same kind; otherwise
+    empty.
+    """
     for sent in differences:
         wanted = next(
             (
@@ -92,7 +103,8 @@ def wrong_message(name: str, differences: Sequence[Difference]) -> str:
 def sent_before_written(messages: Sequence[Any]) -> str:
     """What is wrong with messages that leave too early; empty if there are none."""
     return (
-        f"n{messages[0].sender} sent {type(messages[0]).__name__} before its disk write had finished"
+        f"n{messages[0].sender} sent {type(messages[0]).__name__} before its disk write "
+        "had finished"
         if messages
         else ""
     )
@@ -105,7 +117,8 @@ class RefinementViolation(Exception):
     Attributes:
         number: The number of the event in the run, from 1 on.
         event: What happened, in words.
-        changes: The state of the spec before the event and the node's state after it, a line for each variable that differs.
+        changes: The state of the spec before the event and the node's state after it, a line for
+            each variable that differs.
         steps: The steps of the spec that come closest.
         refusals: The steps that are missing, each with the guard that forbids it.
         differences: What differs after those steps.
@@ -153,7 +166,9 @@ class RefinementViolation(Exception):
 
 
 class BrokenDuty(RefinementViolation):
-    """All events are steps of the spec, but a node has not done what a scripted run demands (`duties.py`)."""
+    """All events are steps of the spec, but a node has not done what a scripted run demands
+    (`duties.py`).
+    """
 
 
 def _refusal(r: Refusal) -> dict[str, object]:

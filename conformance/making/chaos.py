@@ -1,4 +1,6 @@
-"""Random runs in which anything may happen at any time, and a recorder for runs of the simulator."""
+"""Random runs in which anything may happen at any time, and a recorder for runs of
+the simulator.
+"""
 
 from __future__ import annotations
 
@@ -29,11 +31,16 @@ _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
 
 Situation: TypeAlias = Callable[[Any, int, int], None]
-"""Events that belong together and rarely follow each other by chance. Its arguments: the cluster, its leader, another node."""
+"""Events that belong together and rarely follow each other by chance. Its arguments: the cluster,
+its leader, another node.
+"""
 
 
 class Chaos:
-    """Samples the events of a run. Each run has other kinds of faults, so that together they cover all (swarm testing: Groce et al., 2012).
+    """Samples the events of a run.
+
+    Each run has other kinds of faults, so that together they cover all (swarm testing: Groce et
+    al., 2012).
 
     Args:
         cluster: the cluster.
@@ -160,7 +167,9 @@ class Chaos:
 
 
 class Recorder:
-    """Records a run of the simulator as method calls of a ScriptedCluster, so that it can be shortened."""
+    """Records a run of the simulator as method calls of a ScriptedCluster, so that it can be
+    shortened.
+    """
 
     def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:
         self._hosts = hosts

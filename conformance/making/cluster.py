@@ -1,4 +1,7 @@
-"""A cluster in which every event is a method call. So a failing run can be printed as Python, shortened and repeated."""
+"""A cluster in which every event is a method call.
+
+So a failing run can be printed as Python, shortened and repeated.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +57,9 @@ class ScriptedCluster:
         "crash": 1.5,
         "partition": 0.7,
     }
-    """How often each kind of event happens in a random run: methods of Chaos, or of this class with a node as their argument."""
+    """How often each kind of event happens in a random run: methods of Chaos, or of this class with
+    a node as their argument.
+    """
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
     hurried: ClassVar[bool] = False
@@ -110,7 +115,10 @@ class ScriptedCluster:
         return False
 
     def role(self, n: int) -> str:
-        """The role that the node takes itself to have. Empty if it is down, or if the protocol has no roles."""
+        """The role that the node takes itself to have.
+
+        Empty if it is down, or if the protocol has no roles.
+        """
         node = self.hosts[n].node
         return str(node.role.value) if self.has_roles and node is not None else ""
 
@@ -149,7 +157,10 @@ class ScriptedCluster:
         return self._request("propose", n, command, b"command %d", events.Propose)
 
     def propose_batch(self, n: int, count: int = 3) -> int | None:
-        """Several new commands arrive together at a node of a replicated log. Returns the index that a leader gives the last one."""
+        """Several new commands arrive together at a node of a replicated log.
+
+        Returns the index that a leader gives the last one.
+        """
         host = self.hosts[n]
         assert isinstance(host, LogHost), "only a replicated log takes batches"
         if host.node is None:
@@ -209,7 +220,10 @@ class ScriptedCluster:
     # --- The network
 
     def deliver(self, sender: int, receiver: int, position: int = 0, again: bool = False) -> None:
-        """A message arrives, by default the oldest of its link. With `again`, a copy goes to the end of the link."""
+        """A message arrives, by default the oldest of its link.
+
+        With `again`, a copy goes to the end of the link.
+        """
         waiting = self.links[sender, receiver]
         if position >= len(waiting) or self.hosts[receiver].node is None:
             return
@@ -278,7 +292,10 @@ class ScriptedCluster:
         self.talk(list(self.hosts), rounds)
 
     def talk(self, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
-        """The nodes of a group write and hear each other. Messages to and from other nodes wait on their links, and so do some kinds of messages."""
+        """The nodes of a group write and hear each other.
+
+        Messages to and from other nodes wait on their links, and so do some kinds of messages.
+        """
         for _ in range(rounds):
             for n in group:
                 self.work(n)
@@ -293,9 +310,11 @@ class ScriptedCluster:
                             self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
-        """The faults of the run end, except those of a world, which the cluster's seed draws by default.
+        """The faults of the run end, except those of a world, which the cluster's seed draws by
+        default.
 
-        Returns True if clients are served, and False if that could not be decided. Raises Stuck if they wait for ever.
+        Returns True if clients are served, and False if that could not be decided. Raises Stuck if
+        they wait for ever.
         """
         world = self._draw_world(Random(f"world of {self._seed}")) if world is None else world
         noted = len(self.moves)
@@ -325,7 +344,10 @@ class ScriptedCluster:
 
 
 def hurried() -> AbstractContextManager[object]:
-    """New clusters have no checker, and their clients a fifth of the patience. So runs of stuck clusters are shortened quickly."""
+    """New clusters have no checker, and their clients a fifth of the patience.
+
+    So runs of stuck clusters are shortened quickly.
+    """
     return patch.object(ScriptedCluster, "hurried", True)
 
 
@@ -353,7 +375,9 @@ class Play:
 
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
-        """Repeat the run: the failure if there is one, and the calls up to there that had an effect."""
+        """Repeat the run: the failure if there is one, and the calls up to there that had an
+        effect.
+        """
         cluster = self.cluster()
         try:
             cluster.call(self.moves)
@@ -362,7 +386,10 @@ class Play:
         return None, cluster.moves
 
     def decisive(self) -> int | None:
-        """Of a stuck cluster: the position of the event after which it could not recover any more. None if a new cluster is stuck, too."""
+        """Of a stuck cluster: the position of the event after which it could not recover any more.
+
+        None if a new cluster is stuck, too.
+        """
         *before, recover = self.moves
 
         def recovers(count: int) -> bool:
@@ -384,7 +411,10 @@ class Play:
 
     @limits_restored()
     def behaviour(self, most: int) -> Trace:
-        """The last steps of the spec that this run follows, at most so many. Their `lines` are the numbers of the calls, from 1 on."""
+        """The last steps of the spec that this run follows, at most so many.
+
+        Their `lines` are the numbers of the calls, from 1 on.
+        """
         cluster, lines = self.cluster(), list[int]()
         for line, (name, *arguments) in enumerate(self.moves, start=1):
             with suppress(Exception):  # the failure that this run is about
@@ -395,7 +425,10 @@ class Play:
         return replace(found, lines=tuple(lines[-most:]))
 
     def as_code(self, scenario: Callable[..., None] | None = None) -> str:
-        """The run as Python, with the effect of each call as a comment. If it is scripted, its function may stand for the calls."""
+        """The run as Python, with the effect of each call as a comment.
+
+        If it is scripted, its function may stand for the calls.
+        """
         package = self.make.__module__.rpartition(".")[0]
         arguments = ", ".join(
             [
@@ -472,7 +505,8 @@ class Effect:
 
     Attributes:
         move: The call.
-        number: Which event of the run it causes, from 1 on; that of the event before where it causes none.
+        number: Which event of the run it causes, from 1 on; that of the event before where it
+            causes none.
         event: The event, as far as it got before a failure.
         message: What is delivered or lost.
         roles: The nodes whose role changes.
@@ -501,7 +535,10 @@ class Effect:
 
     def __str__(self) -> str:
         if self.move[0] == "recover":
-            return f"the faults end, and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
+            return (
+                "the faults end, "
+                f"and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
+            )
         if self.move[0] == "pause":
             return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
         if self.move[0] == "drift":

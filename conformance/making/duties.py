@@ -1,9 +1,11 @@
 """What every replicated log owes its caller beyond safety, in scripted runs.
 
-Random runs cannot show this. There, a node may do less than the spec, because the network could be the cause. Here, the run leaves no other cause.
-The runs use only the public interface of a node, and do not depend on when it builds a message.
+Random runs cannot show this. There, a node may do less than the spec, because the network could be
+the cause. Here, the run leaves no other cause. The runs use only the public interface of a node,
+and do not depend on when it builds a message.
 
-Such a run ends as soon as its duty is broken, and is not shortened: without some of its events, a correct node would fail it, too.
+Such a run ends as soon as its duty is broken, and is not shortened: without some of its events, a
+correct node would fail it, too.
 """
 
 from __future__ import annotations
@@ -131,7 +133,10 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
 
 @with_settings()
 def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
-    """A leader is replaced while it alone holds a command. A follower's read reaches it first, and then it crashes. No client asks again."""
+    """A leader is replaced while it alone holds a command.
+
+    A follower's read reaches it first, and then it crashes. No client asks again.
+    """
     former, *others = settled(c)
     c.propose(former)
     c.work(former)
@@ -153,7 +158,10 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
 
 @with_settings()
 def any_ids(c: ScriptedCluster) -> None:
-    """The nodes of a second cluster have the ids 70, the lowest legal one, and 9. Each is the first candidate once."""
+    """The nodes of a second cluster have the ids 70, the lowest legal one, and 9.
+
+    Each is the first candidate once.
+    """
     ids = (70, 1 if c.protocol == "raft" else 0, 9)
     for first in ids:
         with patch.object(simulation.SimulatedCluster, "ids", ids), hurried():

@@ -58,7 +58,9 @@ _MORE_ACTIONS = {"silence": 1, "poll": 2}
 BY_HAND = SCRIPTED
 """Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
-"""These seeds have a guided search, too. It needs many runs to learn, and must not depend on other seeds."""
+"""These seeds have a guided search, too. It needs many runs to learn, and must not depend on other
+seeds.
+"""
 
 Scenario: TypeAlias = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""
@@ -93,7 +95,8 @@ class Runs:
         scenarios: Scripted runs, by the number of nodes; part of seeds 0 and 1.
         scenario_settings: The settings of the scenarios.
         workload: What the clients of the simulator do.
-        situations: Events that belong together. They happen in random runs, and in short runs of their own.
+        situations: Events that belong together. They happen in random runs, and in short runs of
+            their own.
         weighted: Whether the implementation accepts other quorum systems than majorities.
         guided_runs: The number of runs in a guided search.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
@@ -139,7 +142,9 @@ class Runs:
         return self.make_node or f"impl/{self.name}"
 
     def run(self, seed: int, nodes: int) -> Outcome:
-        """The runs of one seed, up to the first that fails: short ones, one in which anything may happen, one in simulated time, and guided ones."""
+        """The runs of one seed, up to the first that fails: short ones, one in which anything may
+        happen, one in simulated time, and guided ones.
+        """
         total = Outcome(0, 0, runs=0)
         try:
             for outcome in self._outcomes(seed, nodes):
@@ -182,7 +187,8 @@ class Runs:
                 yield from (self.successions(number, seed, nodes) for number in range(_SUCCESSIONS))
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
-        # Brief runs end with one command. To let a cluster recover fully takes longer than the run, so many of these reach more states of the spec.
+        # Brief runs end with one command. To let a cluster recover fully takes longer than the run,
+        # so many of these reach more states of the spec.
         yield from (
             self._random_run(
                 f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True
@@ -219,14 +225,20 @@ class Runs:
         return outcome
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run with one of the situations. Once each size of cluster has had them all, many end briefly."""
+        """A short run with one of the situations.
+
+        Once each size of cluster has had them all, many end briefly.
+        """
         brief = seed > 9 and (number + seed) % self.full_ends != 1
         brief |= seed in _REPEATED_SIZES and (number + seed) % 2 == 0
         name = f"situation {number} of {seed}"
         return self._random_run(name, seed, nodes, situation=self.situations[number], brief=brief)
 
     def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
-        """A run in which anything may happen at any time. At its end the faults stop, and the cluster must serve clients again."""
+        """A run in which anything may happen at any time.
+
+        At its end the faults stop, and the cluster must serve clients again.
+        """
         return self._random_run(f"chaos {seed}", seed, nodes, count)
 
     def _random_run(
@@ -239,7 +251,9 @@ class Runs:
         situation: Situation | None = None,
         brief: bool = False,
     ) -> Outcome:
-        """So many random events, or a situation in a cluster at rest, sometimes after another situation. The name seeds the choices."""
+        """So many random events, or a situation in a cluster at rest, sometimes after another
+        situation. The name seeds the choices.
+        """
         random = Random(name)
         cluster = self._start(nodes, seed, **self._settings(random, nodes))
         chaos = Chaos(cluster, random, self.situations)
@@ -265,7 +279,10 @@ class Runs:
         nodes: int,
         world: Callable[[Random, ScriptedCluster], World] | None = None,
     ) -> Outcome:
-        """The run of a guide's next schedule. At its end, the cluster must serve clients in a world, if one is given."""
+        """The run of a guide's next schedule.
+
+        At its end, the cluster must serve clients in a world, if one is given.
+        """
         schedule = guide.draw()
         cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
         covered = Counter([GUIDED])
@@ -393,7 +410,9 @@ class Runs:
         return self._followed(go, recorder.checker, play)
 
     def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Called before a run of the simulator, which has no ScriptedCluster for a subclass to extend."""
+        """Called before a run of the simulator, which has no ScriptedCluster for a subclass to
+        extend.
+        """
 
     @staticmethod
     def _followed(
@@ -422,7 +441,9 @@ class Runs:
 
 
 def _refuse_unreadable(error: Exception) -> None:
-    """Raise IonianError if the checker itself has missed an attribute of a node: this says nothing about the implementation."""
+    """Raise IonianError if the checker itself has missed an attribute of a node: this says nothing
+    about the implementation.
+    """
     frame = traceback.extract_tb(error.__traceback__)[-1]
     place = shown_place(frame.filename, frame.lineno or 0)
     if (
@@ -431,5 +452,6 @@ def _refuse_unreadable(error: Exception) -> None:
         and place.startswith("conformance/")
     ):
         raise IonianError(
-            f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. Restore it, or change that line"
+            f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. "
+            "Restore it, or change that line"
         ) from error

@@ -1,10 +1,13 @@
-"""Runs made of large actions, such as a whole election, and a search among them that the spec guides.
+"""Runs made of large actions, such as a whole election, and a search among them that the spec
+guides.
 
-A schedule is a list of actions. It means something in every state, so it can be cut and changed freely. An action delivers only the messages that it
-causes. All others stay on their links until an action asks for old messages. So messages outlive terms and restarts.
+A schedule is a list of actions. It means something in every state, so it can be cut and changed
+freely. An action delivers only the messages that it causes. All others stay on their links until an
+action asks for old messages. So messages outlive terms and restarts.
 
-The search keeps each schedule that brings the spec to a new abstract state, and varies those whose state is still rare (Gulcan et al.,
-"Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025). `docs/performance.md` measures what each of the two ideas gains.
+The search keeps each schedule that brings the spec to a new abstract state, and varies those whose
+state is still rare (Gulcan et al., "Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025).
+`docs/performance.md` measures what each of the two ideas gains.
 """
 
 from __future__ import annotations
@@ -105,7 +108,9 @@ class Player:
         self._travel(group, action.hops)
 
     def try_next_stage(self, action: Action, random: Random) -> None:
-        """All nodes talk, but only until the leader's stage changes. Then an action tries that stage.
+        """All nodes talk, but only until the leader's stage changes.
+
+        Then an action tries that stage.
 
         Some stages, such as a joint configuration, are too short for actions at random moments.
         """

@@ -1,7 +1,9 @@
-"""Situations of replicated logs: events that belong together and rarely follow each other by chance.
+"""Situations of replicated logs: events that belong together and rarely follow each other by
+chance.
 
-Random runs put them anywhere (`chaos.py`). As a run of its own, each one starts in a cluster at rest and ends with `recover`.
-In each, the first node is the leader, unless a random run has none at that moment, and the second is any other node. Nodes may be down.
+Random runs put them anywhere (`chaos.py`). As a run of its own, each one starts in a cluster at
+rest and ends with `recover`. In each, the first node is the leader, unless a random run has none at
+that moment, and the second is any other node. Nodes may be down.
 """
 
 from __future__ import annotations
@@ -22,7 +24,10 @@ def rest(c: ScriptedCluster, *without: int) -> list[int]:
 
 
 def reboot(c: ScriptedCluster, n: int, surviving: int = 0) -> None:
-    """A node crashes and restarts. Of an unfinished disk write, the given number of parts survives."""
+    """A node crashes and restarts.
+
+    Of an unfinished disk write, the given number of parts survives.
+    """
     c.crash(n, surviving)
     c.restart(n)
 
@@ -70,7 +75,9 @@ def pass_time(c: ScriptedCluster, group: Sequence[int], ticks: int) -> None:
 
 
 def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = None) -> int:
-    """Time passes in a group until one of its nodes leads: if possible `first`, whose clock is faster."""
+    """Time passes in a group until one of its nodes leads: if possible `first`, whose clock is
+    faster.
+    """
     for number in range(MOST_TICKS):
         leader = next((n for n in group if c.role(n) == "leader"), None)
         if leader is not None:
@@ -97,7 +104,10 @@ def replace_leader(c: ScriptedCluster, leader: int, successor: int | None = None
 
 
 def deposed_without_notice(c: ScriptedCluster, leader: int, other: int) -> None:
-    """The leader is cut off. It still takes commands and reads, while the others elect a new leader and commit more."""
+    """The leader is cut off.
+
+    It still takes commands and reads, while the others elect a new leader and commit more.
+    """
     c.propose(leader)
     c.work(leader)
     replace_leader(c, leader, other)
@@ -162,7 +172,10 @@ def crash_within_a_write(c: ScriptedCluster, leader: int, other: int) -> None:
 
 
 def slow_disk_at_the_leader(c: ScriptedCluster, leader: int, other: int) -> None:
-    """Only one other node is up. It has acknowledged a command before the leader's own write ends; nothing else happens then."""
+    """Only one other node is up.
+
+    It has acknowledged a command before the leader's own write ends; nothing else happens then.
+    """
     for n in rest(c, leader, other)[: (len(c.hosts) - 1) // 2]:
         c.crash(n)
     c.propose(leader)
@@ -181,7 +194,10 @@ def many_commands(c: ScriptedCluster, leader: int, other: int) -> None:
 
 
 def everybody_restarts(c: ScriptedCluster, leader: int, other: int) -> None:
-    """All nodes crash while messages are on their way. A new leader is elected, and the old messages arrive."""
+    """All nodes crash while messages are on their way.
+
+    A new leader is elected, and the old messages arrive.
+    """
     c.propose(leader)
     c.work(leader)
     c.deliver_all(leader, other)

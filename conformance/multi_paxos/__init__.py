@@ -1,10 +1,11 @@
 """Checks `impl/multi_paxos` against `spec/multi_paxos.py`.
 
 - `mapping.py`: what the spec sees of a node, and the list of all that is read of it.
-- `checker.py`: what is demanded besides the spec: the order in which commands are applied, reads, and what nodes report as chosen.
+- `checker.py`: what is demanded besides the spec: the order in which commands are applied, reads,
+  and what nodes report as chosen.
 
-The steps of the spec for an event are those of Paxos, for each slot: `conformance/paxos/acceptors.py`.
-`cluster.py` and `scenarios.py` make the runs.
+The steps of the spec for an event are those of Paxos, for each slot:
+`conformance/paxos/acceptors.py`. `cluster.py` and `scenarios.py` make the runs.
 """
 
 from conformance.multi_paxos.cluster import Cluster, MultiPaxosCluster

@@ -1,17 +1,20 @@
 """Checks a Multi-Paxos cluster against `spec/multi_paxos.py`, event by event.
 
-`mapping.py` says what the spec sees of a node, and `conformance/paxos/acceptors.py` which steps an event is, and why no mistake can
-hide. The spec knows neither clients nor what a node learns. So the checker demands more of a node:
+`mapping.py` says what the spec sees of a node, and `conformance/paxos/acceptors.py` which steps an
+event is, and why no mistake can hide. The spec knows neither clients nor what a node learns. So the
+checker demands more of a node:
 
-- *A ballot is on disk before its Prepare leaves.* Otherwise the node could use the ballot again after a crash.
+- *A ballot is on disk before its Prepare leaves.* Otherwise the node could use the ballot again
+  after a crash.
 - *What a node reports as chosen is chosen*: the commit index of each message.
-- *Commands are applied in the order of their slots, each once, none skipped*, and each is the one that was chosen. After a restart the
-  state machine goes on where it is, or starts again.
+- *Commands are applied in the order of their slots, each once, none skipped*, and each is the one
+  that was chosen. After a restart the state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
 - *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
 
-In the spec a promise is one message for each slot of the scope, so a run starts with few slots. When they are used up, its steps are
-taken again with twice as many. Slots are independent, so the steps are still enabled.
+In the spec a promise is one message for each slot of the scope, so a run starts with few slots.
+When they are used up, its steps are taken again with twice as many. Slots are independent, so the
+steps are still enabled.
 """
 
 from __future__ import annotations
@@ -120,12 +123,15 @@ class Checker(PaxosChecker):
         claimed = max((m.commit_index for m in reports), default=0)
         if claimed > len(self._chosen):
             raise WrongEvent(
-                f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to {len(self._chosen)} are"
+                f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to "
+                f"{len(self._chosen)} are"
             )
 
     @staticmethod
     def _once_for_all_nodes(sent: Iterable[messages.Message]) -> Iterator[messages.Message]:
-        """The messages, without an Accept that has the very commands of the one before it, for another node."""
+        """The messages, without an Accept that has the very commands of the one before it, for
+        another node.
+        """
         before = None
         for m in sent:
             accept = (
@@ -170,7 +176,8 @@ class Checker(PaxosChecker):
                 else "each slot once"
             )
             raise WrongEvent(
-                f"n{host.id} applies slot {committed.first_slot:,} after slot {host.applied_index:,}; it must apply {duty}"
+                f"n{host.id} applies slot {committed.first_slot:,} after slot "
+                f"{host.applied_index:,}; it must apply {duty}"
             )
         for s, command in enumerate(committed.commands, following):
             if s > len(self._chosen) or self._chosen[s - 1] != self.translation.value(command):

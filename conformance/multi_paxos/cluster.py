@@ -25,7 +25,9 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     }
 
     def resume(self, n: int) -> None:
-        """The node restarts from its disk, and its state machine has survived the crash (duty 8)."""
+        """The node restarts from its disk, and its state machine has survived the crash
+        (duty 8).
+        """
         host = self.hosts[n]
         if host.node is None:
             self._note("resume", n)

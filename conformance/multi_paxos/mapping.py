@@ -3,8 +3,9 @@
 The spec has a variable for each of these:
 
 - `max_bal`, `max_vote`: the acceptor's ballot, and its vote in each slot, on disk.
-- `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. A message for several slots is one message of the
-  spec for each slot. A Promise covers the slots from `first_slot` on; for earlier slots the spec has promises too.
+- `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. A message for
+  several slots is one message of the spec for each slot. A Promise covers the slots from
+  `first_slot` on; for earlier slots the spec has promises too.
 
 The spec has no Nack, Commit, Behind, Propose, and no reads. `checker.py` checks what they claim.
 """
@@ -29,7 +30,10 @@ SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
 
 
 class CheckedNode(Protocol):
-    """All that the checker reads of a node, besides the messages that it sends. A refactor may change everything else."""
+    """All that the checker reads of a node, besides the messages that it sends.
+
+    A refactor may change everything else.
+    """
 
     @property
     def id(self) -> int:
@@ -41,11 +45,15 @@ class CheckedNode(Protocol):
 
     @property
     def disk(self) -> Disk[MemoryStorage, Any]:
-        """The state on disk: `storage.max_bal`, and the votes by `storage.log.votes_from(slot)`, each with slot, ballot and command."""
+        """The state on disk: `storage.max_bal`, and the votes by `storage.log.votes_from(slot)`,
+        each with slot, ballot and command.
+        """
 
     @property
     def writing(self) -> Ready | None:
-        """The Ready that the node has handed out: `committed`, `read_states`, and `votes` with the slots that are written."""
+        """The Ready that the node has handed out: `committed`, `read_states`, and `votes` with the
+        slots that are written.
+        """
 
     @property
     def applied_index(self) -> int:

@@ -1,6 +1,7 @@
 """How the implementation is run: settings, and scripted runs that random runs meet too rarely.
 
-Each of these scenarios is a correct run, and the one that shows some particular mistake. None depends on when a node sends a message.
+Each of these scenarios is a correct run, and the one that shows some particular mistake. None
+depends on when a node sends a message.
 """
 
 from __future__ import annotations
@@ -28,7 +29,9 @@ def ask(c: MultiPaxosCluster, n: int, other: int) -> None:
 
 
 def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
-    """A node becomes leader with the promise of one follower, after as many elections as it needs."""
+    """A node becomes leader with the promise of one follower, after as many elections as
+    it needs.
+    """
     for _ in range(MOST_TICKS):
         if c.role(n) in ("", "leader"):
             return
@@ -39,13 +42,16 @@ def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
     demand(
         c,
         False,
-        f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, but n{n} does not lead",
+        f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, "
+        f"but n{n} does not lead",
         rule,
     )
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
-    """A leader receives a vote for its earlier ballot while it proposes another command for the same slot in a later ballot."""
+    """A leader receives a vote for its earlier ballot while it proposes another command for the
+    same slot in a later ballot.
+    """
     lead(c, 1, 2)
     tell(c, 1, 2)
     c.propose(1)
@@ -88,7 +94,10 @@ def gap(c: MultiPaxosCluster) -> None:
 
 
 def forgotten_proposal(c: MultiPaxosCluster) -> None:
-    """n1 proposes two commands. Only n3 votes for them, and n1 crashes before it has written its own votes. Then n2 leads."""
+    """n1 proposes two commands.
+
+    Only n3 votes for them, and n1 crashes before it has written its own votes. Then n2 leads.
+    """
     lead(c, 1, 2)
     c.propose(1)
     c.propose(1)
@@ -102,13 +111,18 @@ def forgotten_proposal(c: MultiPaxosCluster) -> None:
 
 
 def vote_unknown_to_the_leader(c: MultiPaxosCluster) -> None:
-    """n3 has voted in slot 2, where the leader has proposed nothing. Reads at n3 must be answered, although no client writes any more."""
+    """n3 has voted in slot 2, where the leader has proposed nothing.
+
+    Reads at n3 must be answered, although no client writes any more.
+    """
     forgotten_proposal(c)
     c.recover(World())
 
 
 def two_votes(c: MultiPaxosCluster) -> None:
-    """A new leader learns of votes for two commands in one slot: its own, and one in a higher ballot."""
+    """A new leader learns of votes for two commands in one slot: its own, and one in a higher
+    ballot.
+    """
     forgotten_proposal(c)
     c.work(2)
     c.isolate(2)
@@ -117,7 +131,9 @@ def two_votes(c: MultiPaxosCluster) -> None:
 
 
 def vote_for_a_former_leader(c: MultiPaxosCluster) -> None:
-    """A follower has votes in the leader's ballot before and after a slot, but there only one for a command that was not chosen."""
+    """A follower has votes in the leader's ballot before and after a slot, but there only one for a
+    command that was not chosen.
+    """
     forgotten_proposal(c)
     tell(c, 2, 3)
     ask(c, 2, 1)
@@ -159,7 +175,10 @@ def late_request(c: MultiPaxosCluster) -> None:
 
 
 def many_slots(c: MultiPaxosCluster) -> None:
-    """More slots are chosen at once than a Ready has room for. All of them must be applied, and then the next one."""
+    """More slots are chosen at once than a Ready has room for.
+
+    All of them must be applied, and then the next one.
+    """
     lead(c, 1, 2)
     c.propose_batch(1, 4_100)
     ask(c, 1, 2)
@@ -169,7 +188,9 @@ def many_slots(c: MultiPaxosCluster) -> None:
 
 
 def unknown_commit(c: MultiPaxosCluster) -> None:
-    """Only one node of a read's quorum has voted for a chosen command, and it does not know that it is chosen."""
+    """Only one node of a read's quorum has voted for a chosen command, and it does not know that it
+    is chosen.
+    """
     lead(c, 1, 2)
     c.propose(1)
     ask(c, 1, 2)
@@ -197,7 +218,9 @@ def read_at_a_former_leader(c: MultiPaxosCluster) -> None:
 
 
 def answer_from_before_a_restart(c: MultiPaxosCluster) -> None:
-    """The reply to a read arrives after the reader has restarted, and now waits for another read."""
+    """The reply to a read arrives after the reader has restarted, and now waits for
+    another read.
+    """
     lead(c, 1, 2)
     c.read(3)
     tell(c, 3, 2)
@@ -211,7 +234,10 @@ def answer_from_before_a_restart(c: MultiPaxosCluster) -> None:
 
 
 def ballot_before_a_restart(c: MultiPaxosCluster) -> None:
-    """A leader restarts after it has proposed a command. It must not propose another one in the same ballot."""
+    """A leader restarts after it has proposed a command.
+
+    It must not propose another one in the same ballot.
+    """
     lead(c, 1, 2)
     c.propose(1)
     c.begin(1)
@@ -224,7 +250,10 @@ def ballot_before_a_restart(c: MultiPaxosCluster) -> None:
 
 
 def state_machine_survives(c: MultiPaxosCluster) -> None:
-    """Nodes restart with the commands that they have applied. One has written a later commit index than it has applied."""
+    """Nodes restart with the commands that they have applied.
+
+    One has written a later commit index than it has applied.
+    """
     catching_up(c)
     c.propose(1)
     ask(c, 1, 2)

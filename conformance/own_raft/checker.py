@@ -1,10 +1,12 @@
 """Checks the events of a Raft that is not Ionian's own, with the checker of traces.
 
-Each event is a few lines of a trace: the state of the node after it, and the messages that it returned. So there is one judge for other people's Rafts,
-whether they run in this process or wrote a file. Here it sees the whole log after each event, not only its last entry.
+Each event is a few lines of a trace: the state of the node after it, and the messages that it
+returned. So there is one judge for other people's Rafts, whether they run in this process or wrote
+a file. Here it sees the whole log after each event, not only its last entry.
 
-**Correct Rafts differ.** One leader repeats what a follower already has, another sends an older commit index; one follower commits later than it may. None of
-this can do harm. `spec/any_raft.py` has a step for each, and the explorer has checked that all properties of Raft hold with them.
+**Correct Rafts differ.** One leader repeats what a follower already has, another sends an older
+commit index; one follower commits later than it may. None of this can do harm. `spec/any_raft.py`
+has a step for each, and the explorer has checked that all properties of Raft hold with them.
 """
 
 from __future__ import annotations
@@ -138,7 +140,10 @@ class Checker:
                 for i, (a, b) in enumerate(zip(self._entries[event.host], wanted, strict=True))
                 if a != b
             )
-            why = f"{host.name}'s entry {index + 1} must be {self.steps.shown_entry(wanted[index])}, not {log[index]}"
+            why = (
+                f"{host.name}'s entry {index + 1} must be {self.steps.shown_entry(wanted[index])}, "
+                f"not {log[index]}"
+            )
             raise TraceMismatch("", "", why, rule=LOG_FROM_LEADER)
 
     def _send(self, host: Host, sent: list[Sent]) -> None:

@@ -18,11 +18,17 @@ from model_check.traces.ionian.lines import Header
 _PATIENCE = 300
 """After the faults of a run, clients wait for so many ticks."""
 _CATCHING_UP = 4
-"""They wait so many more ticks for each entry of the longest log. A leader may repair a log entry by entry."""
+"""They wait so many more ticks for each entry of the longest log. A leader may repair a log entry
+by entry.
+"""
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
-"""For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new leader commits earlier entries only with a new one."""
+"""For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new
+leader commits earlier entries only with a new one.
+"""
 _BUSY, _FULL = 40, 300
-"""A link with so many messages loses repetitions; then it loses all, or its connection breaks. Otherwise nodes that answer each reply could flood a run."""
+"""A link with so many messages loses repetitions; then it loses all, or its connection breaks.
+Otherwise nodes that answer each reply could flood a run.
+"""
 _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""
 
@@ -33,8 +39,9 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     Args:
         nodes: the number of nodes.
         seed: of Python's own `random`, which the nodes may use.
-        settings: `make_node` names the function that makes a node: `module:function` or `path/to/file.py:function`. With `crashes=False`, no node crashes,
-            so that a mistake in restarts does not hide all others.
+        settings: `make_node` names the function that makes a node: `module:function` or
+            `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
+            restarts does not hide all others.
     """
 
     protocol = "your-raft"
@@ -102,7 +109,10 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             self.disconnect(sender, receiver)
 
     def disconnect(self, n: int, peer: int) -> None:
-        """The connection between two nodes breaks. What was on its way is lost, and both are told."""
+        """The connection between two nodes breaks.
+
+        What was on its way is lost, and both are told.
+        """
         if self._is_connected(n, peer):
             self._note("disconnect", n, peer)
             self._change_connection(n, peer, up=False)
@@ -136,7 +146,10 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         return (not down or self._commits(down)) and self._commits(())
 
     def _commits(self, down: tuple[int, ...]) -> bool:
-        """Clients send commands to all nodes that are up. Raises Stuck if one of these commits none."""
+        """Clients send commands to all nodes that are up.
+
+        Raises Stuck if one of these commits none.
+        """
         for n in self.hosts:
             (self.crash if n in down else self.restart)(n)
         late = up = {n: host for n, host in self.hosts.items() if host.node is not None}
@@ -157,7 +170,10 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             }
             if not late or self.calls - start > _MOST_EVENTS:
                 return not late
-        wait = f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and could talk, but n{min(late)} committed no new command"
+        wait = (
+            f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and "
+            f"could talk, but n{min(late)} committed no new command"
+        )
         raise Stuck(wait, [host.describe() for host in up.values()])
 
     def _connect(self, n: int) -> None:

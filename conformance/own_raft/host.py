@@ -1,4 +1,8 @@
-"""A node of a user's Raft, with its disk. What it returns is checked here, so that a slip in the adapter is not taken for a mistake of the Raft."""
+"""A node of a user's Raft, with its disk.
+
+What it returns is checked here, so that a slip in the adapter is not taken for a mistake of the
+Raft.
+"""
 
 from __future__ import annotations
 
@@ -121,7 +125,8 @@ class Host(host.Host):
         self.own = self._make_own(self.name, list(map(str, self.header.nodes)), self.disk)
         if self.own is None:
             raise IonianError(
-                f"{getattr(self._make_own, '__name__', 'the function')} must return a node; it returned None"
+                f"{getattr(self._make_own, '__name__', 'the function')} must return a node; "
+                "it returned None"
             )
         for name in (*METHODS, *ATTRIBUTES):
             if not hasattr(self.own, name):
@@ -175,7 +180,10 @@ class Host(host.Host):
     def describe(self) -> str:
         """The state, in a line."""
         log = self.log()
-        return f"{self.name} is {self.own.role} in term {self.own.term}: log up to {len(log)}, committed {self.own.commit_index}"
+        return (
+            f"{self.name} is {self.own.role} in term {self.own.term}: log up to {len(log)}, "
+            f"committed {self.own.commit_index}"
+        )
 
     def state(self, log: Sequence[ShownEntry]) -> Shown:
         """The state, as a trace shows it. The caller has read the log."""
@@ -193,7 +201,8 @@ class Host(host.Host):
             return [(term, command) for term, command in self.own.log]
         except (TypeError, ValueError):
             raise IonianError(
-                f'{self._kind}.log must be a list of (term, "command") pairs; got {self.own.log!r:.80}'
+                f'{self._kind}.log must be a list of (term, "command") pairs; '
+                f"got {self.own.log!r:.80}"
             ) from None
 
     # --- What the node returns
@@ -236,7 +245,10 @@ class Host(host.Host):
         return sent
 
     def _seed_random(self) -> None:
-        """Let the random choices of a node depend on its own events alone. So a run can be shortened."""
+        """Let the random choices of a node depend on its own events alone.
+
+        So a run can be shortened.
+        """
         self._calls += 1
         random.seed(self._calls << 40 | self._seed << 8 | self.position)
 
@@ -257,8 +269,10 @@ class Host(host.Host):
         """The node lacks a method or an attribute."""
         near = nearest_or(name, [other for other in dir(self.own) if not other.startswith("_")], "")
         return IonianError(
-            f"{self._kind} has no {'method' if name in METHODS else 'attribute'} `{name}`{near and f'; {near}'}\n"
-            f"A node needs the methods {', '.join(METHODS)} and the attributes {', '.join(ATTRIBUTES)}."
+            f"{self._kind} has no {'method' if name in METHODS else 'attribute'} "
+            f"`{name}`{near and f'; {near}'}\n"
+            f"A node needs the methods {', '.join(METHODS)} and the attributes "
+            f"{', '.join(ATTRIBUTES)}."
         )
 
     def _wrong(self, method: str, fault: str) -> IonianError:

@@ -14,7 +14,10 @@ from spec.language.errors import IonianError, nearest_or
 
 
 def load(reference: str) -> MakeNode:
-    """The function that `module:function` or `path/to/file.py:function` names. IonianError if there is none."""
+    """The function that `module:function` or `path/to/file.py:function` names.
+
+    IonianError if there is none.
+    """
     place, _, name = reference.rpartition(":")
     module = _load_file(Path(place).resolve()) if place.endswith(".py") else _load_module(place)
     make_node = getattr(module, name, None)
@@ -25,7 +28,8 @@ def load(reference: str) -> MakeNode:
             if callable(value) and getattr(value, "__module__", "") == module.__name__
         ]
         raise IonianError(
-            f"{place} has no function `{name}`; {nearest_or(name, own, 'it must have one that makes a node')}"
+            f"{place} has no function `{name}`; "
+            f"{nearest_or(name, own, 'it must have one that makes a node')}"
         )
     found: MakeNode = make_node
     return found

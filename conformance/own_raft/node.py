@@ -1,4 +1,5 @@
-"""What Ionian asks of a Raft that is not its own: a function that makes a node, three methods and five attributes.
+"""What Ionian asks of a Raft that is not its own: a function that makes a node, three methods and
+five attributes.
 
 `docs/check-a-refactor.md` shows them at work, and describes the messages.
 """
@@ -13,13 +14,16 @@ from pathlib import Path
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
 Message: TypeAlias = Mapping[str, Any]
-"""A message as in a trace: `kind`, `from`, `to`, `term` and the fields of Figure 2. In `own`, it may carry the message of the implementation."""
+"""A message as in a trace: `kind`, `from`, `to`, `term` and the fields of Figure 2. In `own`, it
+may carry the message of the implementation.
+"""
 
 
 class Disk(shelve.Shelf[Any]):
     """What a node has written. It survives crashes.
 
-    Use it like a dict. It keeps a copy of each value that you assign, so a later change of the value is not written until you assign it again.
+    Use it like a dict. It keeps a copy of each value that you assign, so a later change of the
+    value is not written until you assign it again.
     """
 
     def __init__(self) -> None:
@@ -33,14 +37,18 @@ class Disk(shelve.Shelf[Any]):
 
 
 class Node(Protocol):
-    """A node. Each method is one atomic step: when it returns, the node has written to its disk what a crash must not take.
+    """A node.
+
+    Each method is one atomic step: when it returns, the node has written to its disk what a crash
+    must not take.
 
     Attributes:
         term: currentTerm.
         voted_for: votedFor: the name of a node, or None.
         role: "follower", "candidate" or "leader".
         commit_index: commitIndex.
-        log: The entries from index 1 on, each a pair of its term and its command. A command is text.
+        log: The entries from index 1 on, each a pair of its term and its command. A command is
+            text.
     """
 
     term: int
@@ -50,7 +58,10 @@ class Node(Protocol):
     log: Sequence[Sequence[Any]]
 
     def tick(self) -> Iterable[Message] | None:
-        """A unit of time passes. Returns the messages to send; None stands for no messages, here and below."""
+        """A unit of time passes.
+
+        Returns the messages to send; None stands for no messages, here and below.
+        """
 
     def propose(self, command: str) -> Iterable[Message] | None:
         """A client's command arrives. A node that does not lead may ignore it."""
@@ -63,7 +74,8 @@ class Node(Protocol):
 class ConnectedNode(Protocol):
     """Two more methods, for a node that relies on connections, such as TCP.
 
-    If a node has them, messages between two nodes arrive in order, and once. They are lost only when the connection breaks, and both nodes are told.
+    If a node has them, messages between two nodes arrive in order, and once. They are lost only
+    when the connection breaks, and both nodes are told.
     """
 
     def connected(self, peer: str) -> Iterable[Message] | None:
@@ -74,10 +86,16 @@ class ConnectedNode(Protocol):
 
 
 class MakeNode(Protocol):
-    """Makes a node, the first time and after each crash. A class whose constructor has these parameters will do."""
+    """Makes a node, the first time and after each crash.
+
+    A class whose constructor has these parameters will do.
+    """
 
     def __call__(self, name: str, nodes: Sequence[str], disk: Disk) -> Node:
-        """Make the node `name` of the cluster `nodes`. It starts from its disk, which is empty the first time."""
+        """Make the node `name` of the cluster `nodes`.
+
+        It starts from its disk, which is empty the first time.
+        """
 
 
 METHODS = ("tick", "propose", "receive")

@@ -15,7 +15,10 @@ from spec.language.errors import IonianError
 
 
 def runs_of(make_node: str) -> Runs:
-    """The runs of the Raft whose nodes a function makes. IonianError if there is no such function, or if its nodes lack something."""
+    """The runs of the Raft whose nodes a function makes.
+
+    IonianError if there is no such function, or if its nodes lack something.
+    """
     try:
         OwnRaftCluster(1, make_node=make_node)
     except (IonianError, SyntaxError):

@@ -1,4 +1,7 @@
-"""Situations for Rafts that are not Ionian's own. Nobody can make their batches small, so these take many entries."""
+"""Situations for Rafts that are not Ionian's own.
+
+Nobody can make their batches small, so these take many entries.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,10 @@ def _depose(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
 
 
 def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
-    """A leader is cut off and appends many entries. Later its refusals arrive together, so the next AppendEntries covers only entries before these."""
+    """A leader is cut off and appends many entries.
+
+    Later its refusals arrive together, so the next AppendEntries covers only entries before these.
+    """
     majority = rest(c, leader)
     propose_many(c, leader, _MANY)
     lead(c, leader, list(c.hosts))
@@ -54,7 +60,10 @@ def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
 
 
 def acknowledgement_of_replaced_entries(c: OwnRaftCluster, leader: int, other: int) -> None:
-    """Another node has acknowledged entries that were then replaced. The answer arrives when the leader leads again. It takes five nodes."""
+    """Another node has acknowledged entries that were then replaced.
+
+    The answer arrives when the leader leads again. It takes five nodes.
+    """
     propose_many(c, leader, _SOME)
     c.tick(leader)
     c.deliver_all(leader, other)

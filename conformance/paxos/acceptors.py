@@ -1,23 +1,30 @@
 """Takes the steps of the spec for what a node of Paxos or Multi-Paxos says and stores.
 
-**What is checked.** *Every message that a node sends is one that the spec has sent by then*, and the acceptor's state on disk is that of
-the spec. Nothing else: a node may send a message late, more than once, together with others or never, since the network could have
-delayed, repeated or lost it. It may also know less than the spec: knowledge only allows steps, and never forces one.
+**What is checked.** *Every message that a node sends is one that the spec has sent by then*, and
+the acceptor's state on disk is that of the spec. Nothing else: a node may send a message late, more
+than once, together with others or never, since the network could have delayed, repeated or lost it.
+It may also know less than the spec: knowledge only allows steps, and never forces one.
 
-**The steps for an event.** The new messages and the new state on disk say which steps the node took. An acceptor's ballots only rise,
-so their order is known: by ballots, and within a ballot by phases. A reply may leave after the acceptor has written a higher ballot.
-Then its step is taken where the acceptor could take it last: before its first step in a higher ballot. The steps after it are taken
-again, and must have the same effects.
+**The steps for an event.** The new messages and the new state on disk say which steps the node
+took. An acceptor's ballots only rise, so their order is known: by ballots, and within a ballot by
+phases. A reply may leave after the acceptor has written a higher ballot. Then its step is taken
+where the acceptor could take it last: before its first step in a higher ballot. The steps after it
+are taken again, and must have the same effects.
 
-**What a mistake could hide behind this: nothing.** What remains is a behaviour of the spec in which each message was sent, and in which
-each acceptor is in the state that its disk holds. All that others can see of a node is its messages, and after a crash its disk. So
-what the spec rules out has not happened:
+**What a mistake could hide behind this: nothing.** What remains is a behaviour of the spec in which
+each message was sent, and in which each acceptor is in the state that its disk holds. All that
+others can see of a node is its messages, and after a crash its disk. So what the spec rules out has
+not happened:
 
-- *a promise or vote that leaves before it is on disk*: its step changes the spec's acceptor, and the disk differs.
-- *a late reply that is a lie*: an acceptor votes below its promise, say, and claims that it voted earlier. The promise would have had to
-  report this vote. It did not, so the step cannot be taken earlier. Where no promise lies between, the vote does no harm.
-- *a message that is never sent*: if it is needed, clients get no answers, and the run is reported as stuck.
-- *a made-up command*: the spec lets a leader propose any value. So the checker also demands that a client has sent the command.
+- *a promise or vote that leaves before it is on disk*: its step changes the spec's acceptor, and
+  the disk differs.
+- *a late reply that is a lie*: an acceptor votes below its promise, say, and claims that it voted
+  earlier. The promise would have had to report this vote. It did not, so the step cannot be taken
+  earlier. Where no promise lies between, the vote does no harm.
+- *a message that is never sent*: if it is needed, clients get no answers, and the run is reported
+  as stuck.
+- *a made-up command*: the spec lets a leader propose any value. So the checker also demands that a
+  client has sent the command.
 """
 
 from __future__ import annotations
@@ -56,7 +63,9 @@ from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
 
 Step: TypeAlias = tuple[Ballot, str, Any]
-"""A ballot, an action, and the message that it sends (by a proposer) or answers (by an acceptor)."""
+"""A ballot, an action, and the message that it sends (by a proposer) or answers (by
+an acceptor).
+"""
 PREPARE, PROMISE, PROPOSE, VOTE = "phase_1a", "phase_1b", "phase_2a", "phase_2b"
 OUR_PACKAGES = ("builtins", "conformance", "model_check", "spec")
 """A node has no objects of these."""
@@ -113,7 +122,9 @@ class PaxosChecker(RefinementChecker):
         """A quorum has voted for a proposal."""
 
     def abstract_state(self) -> Hashable:
-        """For each acceptor: the rank of its ballot, whether the ballot is its own, and for which of the three latest proposals it has voted."""
+        """For each acceptor: the rank of its ballot, whether the ballot is its own, and for which
+        of the three latest proposals it has voted.
+        """
         ballots, latest = self.run.peek("max_bal"), list(islice(reversed(self.voters.items()), 3))
         order = sorted(
             {b for b in ballots.values() if b is not None} | {m.ballot for m, _ in latest}
@@ -132,7 +143,9 @@ class PaxosChecker(RefinementChecker):
     # --- Steps
 
     def follow(self, event: events.Event, a: Acceptor, sent: Sent, stored: Cells) -> None:
-        """Take the steps for new messages and a new state on disk. RefinementViolation if the spec does not allow them.
+        """Take the steps for new messages and a new state on disk.
+
+        RefinementViolation if the spec does not allow them.
 
         Args:
             event: the event.
@@ -207,7 +220,10 @@ class PaxosChecker(RefinementChecker):
                 return m.ballot, VOTE, self.accept(m.ballot, *_slot(m), m.value)
 
     def _steps_to(self, a: Acceptor, changed: Cells) -> Iterable[Step]:
-        """The steps that lead to a state on disk. A node may write its own ballot or vote before it asks the others, or crash before it does."""
+        """The steps that lead to a state on disk.
+
+        A node may write its own ballot or vote before it asks the others, or crash before it does.
+        """
         run, voted = self.run, set[Ballot]()
         vote: Any
         for (variable, keys), vote in changed.items():
@@ -226,7 +242,10 @@ class PaxosChecker(RefinementChecker):
                 yield ballot, PROMISE, Prepare(ballot)
 
     def _reported_votes(self, a: Acceptor, sent: Sent) -> Iterable[Step]:
-        """The steps for new votes that promises report. The disk does not show such a vote if the same write replaces it by a later one."""
+        """The steps for new votes that promises report.
+
+        The disk does not show such a vote if the same write replaces it by a later one.
+        """
         promised = self.run.peek("max_bal", a)
         for variable, m in sent:
             vote = m.highest_vote if variable == "promises" else None
@@ -272,7 +291,10 @@ class PaxosChecker(RefinementChecker):
         )
 
     def _take_earlier(self, a: Acceptor, step: Step) -> bool:
-        """Take an acceptor's step before its first one in a higher ballot. False, and the run as before, if that changes any other effect."""
+        """Take an acceptor's step before its first one in a higher ballot.
+
+        False, and the run as before, if that changes any other effect.
+        """
         run, (_, action, m) = self.run, step
         position = next(
             (i for i, other in enumerate(run.steps) if _is_reply_after(other, a, step)), None

@@ -2,9 +2,11 @@
 
 The spec has a variable for each of these:
 
-- `max_bal`, `max_vote`: the acceptor's state on disk. What it holds in memory does not count yet, because its replies wait for the write.
-- `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. Sender and receiver do not matter, because any
-  node may receive a message of the spec. A Nack is no message of the spec: it only tells a proposer to hurry.
+- `max_bal`, `max_vote`: the acceptor's state on disk. What it holds in memory does not count yet,
+  because its replies wait for the write.
+- `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. Sender and
+  receiver do not matter, because any node may receive a message of the spec. A Nack is no message
+  of the spec: it only tells a proposer to hurry.
 """
 
 from __future__ import annotations
@@ -22,7 +24,10 @@ SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
 
 
 class CheckedNode(Protocol):
-    """All that the checker reads of a node, besides the messages that it sends. A refactor may change everything else."""
+    """All that the checker reads of a node, besides the messages that it sends.
+
+    A refactor may change everything else.
+    """
 
     @property
     def id(self) -> int:
@@ -34,11 +39,16 @@ class CheckedNode(Protocol):
 
     @property
     def disk(self) -> Disk[PaxosStorage, Any]:
-        """The acceptor's state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
+        """The acceptor's state on disk: `storage.acceptor.max_bal`
+        and `storage.acceptor.max_vote`.
+        """
 
     @property
     def node(self) -> PaxosNode | None:
-        """The running node: `chosen`, the value that it takes as chosen, or None. The node itself is None while it is down."""
+        """The running node: `chosen`, the value that it takes as chosen, or None.
+
+        The node itself is None while it is down.
+        """
 
 
 def stored(host: CheckedNode, translation: Translation) -> Cells:

@@ -1,6 +1,7 @@
 """How the implementation is run: settings, and scripted runs that random runs meet too rarely.
 
-Each of these scenarios is a correct run, and the one that shows some particular mistake. None depends on when a node sends a message.
+Each of these scenarios is a correct run, and the one that shows some particular mistake. None
+depends on when a node sends a message.
 """
 
 from __future__ import annotations
@@ -20,7 +21,10 @@ SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 
 
 def ask(c: PaxosCluster, proposer: int, *acceptors: int) -> None:
-    """The proposer's messages reach some acceptors, in the given order, and their replies arrive. Its other messages are lost."""
+    """The proposer's messages reach some acceptors, in the given order, and their replies arrive.
+
+    Its other messages are lost.
+    """
     c.work(proposer)
     for a in rest(c, *acceptors):
         c.cut(proposer, a)
@@ -42,7 +46,10 @@ def two_votes(c: PaxosCluster) -> None:
 
 
 def ballot_before_a_restart(c: PaxosCluster) -> None:
-    """A proposer restarts after it has proposed a value. It must not propose another one in the same ballot."""
+    """A proposer restarts after it has proposed a value.
+
+    It must not propose another one in the same ballot.
+    """
     for _ in range(2):
         c.propose(1)
         ask(c, 1, 2, 3)
@@ -93,4 +100,6 @@ RUNS = Runs(
     guided_runs=0,
     proof="paxos",
 )
-"""How `impl/paxos` is run. Plain chance finds more here than guided runs (`docs/performance.md`)."""
+"""How `impl/paxos` is run. Plain chance finds more here than guided
+runs (`docs/performance.md`).
+"""

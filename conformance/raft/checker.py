@@ -70,7 +70,8 @@ class TrackedNode:
 
 
 class Checker(RefinementChecker):
-    """Takes the steps of the spec for the events of a cluster, and compares both sides after each Ready, crash and restart.
+    """Takes the steps of the spec for the events of a cluster, and compares both sides after each
+    Ready, crash and restart.
 
     Args:
         hosts: the cluster, before the first event.
@@ -123,11 +124,15 @@ class Checker(RefinementChecker):
         self.sampler(event)
 
     def covered(self) -> set[str]:
-        """The kinds of beliefs that were compared, the monitor, and the invariant of the code's proof."""
+        """The kinds of beliefs that were compared, the monitor, and the invariant of the code's
+        proof.
+        """
         return self.beliefs.shown | {MONITORED} | self.sampler.findings | self._off
 
     def abstract_state(self) -> Hashable:
-        """For each node: whether it leads, the ranks of its log by last term and by length, and whether its log conflicts with the most recent one."""
+        """For each node: whether it leads, the ranks of its log by last term and by length, and
+        whether its log conflicts with the most recent one.
+        """
         logs = {s.node: self.run.peek("log", s.node) for s in self.nodes.values()}
         ends = {n: (log[-1].term if log else 0, len(log)) for n, log in logs.items()}
         terms, lengths = (sorted({*column}) for column in zip(*ends.values(), strict=True))
@@ -208,7 +213,10 @@ class Checker(RefinementChecker):
         self._compare(t, mark, event, event.messages)
 
     def _begin_write(self, t: TrackedNode, event: events.BeginWrite) -> None:
-        """A leader's Ready counts at once, because its AppendEntries leave at once. Any other Ready counts when it is on disk."""
+        """A leader's Ready counts at once, because its AppendEntries leave at once.
+
+        Any other Ready counts when it is on disk.
+        """
         s, ready = t.state, t.state.host.writing
         assert ready is not None, "begin_write has queued a Ready"
         self._watches[event.host].timer.hands_out(ready)
@@ -337,7 +345,10 @@ class Checker(RefinementChecker):
     def _explain_otherwise(
         self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]
     ) -> bool:
-        """Search for other steps than the guessed ones. If there are none, take the guessed ones again."""
+        """Search for other steps than the guessed ones.
+
+        If there are none, take the guessed ones again.
+        """
         self.run.back(mark)
         if self.search.reach(
             lambda: not self.comparison.of_view(t.state, e.view),
@@ -384,7 +395,10 @@ class Checker(RefinementChecker):
         after: View | None = None,
         sent: Sequence[messages.Message] = (),
     ) -> RefinementViolation:
-        """Describe an event that the spec does not allow. Afterwards the run is in the state before the event."""
+        """Describe an event that the spec does not allow.
+
+        Afterwards the run is in the state before the event.
+        """
         if self.search.is_brief:
             return RefinementViolation(self.events, note=note)
         s, view, reached = t.state, after or t.state.view, self.run.state
@@ -459,7 +473,10 @@ def _holds_work(ready: Ready) -> bool:
 
 
 def _waits_with_reply(e: NodeEvent) -> bool:
-    """Whether an event at a leader only produces a reply. It waits for the end of the write, because the reply does."""
+    """Whether an event at a leader only produces a reply.
+
+    It waits for the end of the write, because the reply does.
+    """
     return not e.changed and type(e.message) not in (messages.AppendReply, messages.VoteReply)
 
 

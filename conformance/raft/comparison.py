@@ -1,7 +1,9 @@
-"""Compares the state of a Raft cluster with the state of the spec, after each event, where either can have changed.
+"""Compares the state of a Raft cluster with the state of the spec, after each event, where either
+can have changed.
 
-An event at a node changes only this node and the messages. So does a step of the spec (`tests/model_check/behaviour/test_effects.py` checks it).
-So it is enough to compare this node, in its log the positions that were written, and the messages that are new on either side.
+An event at a node changes only this node and the messages. So does a step of the spec
+(`tests/model_check/behaviour/test_effects.py` checks it). So it is enough to compare this node, in
+its log the positions that were written, and the messages that are new on either side.
 """
 
 from __future__ import annotations
@@ -48,7 +50,9 @@ class Comparison:
             self.note(s, e.appended.first_index)
 
     def of_view(self, s: NodeState, view: View) -> list[Difference]:
-        """Compare the main variables with a view that the spec does not see yet. This finds the exact event that is wrong.
+        """Compare the main variables with a view that the spec does not see yet.
+
+        This finds the exact event that is wrong.
 
         A node may know of fewer committed entries than the spec, but not of more.
         """
@@ -84,7 +88,10 @@ class Comparison:
         )
 
     def _of_commit(self, s: NodeState, view: View) -> list[Difference]:
-        """The commit index never falls, and is never beyond the spec's. It may lag behind: a node may learn of a commit later."""
+        """The commit index never falls, and is never beyond the spec's.
+
+        It may lag behind: a node may learn of a commit later.
+        """
         spec, found = self.run.peek("commit_index", s.node), view.commit_index
         return (
             []
@@ -111,7 +118,9 @@ class Comparison:
         return unknown_messages(self.run, mark, self.translation.translate_all(sent))
 
     def applied(self, s: NodeState, ready: Ready) -> str:
-        """What is wrong with the entries that a node applies; empty if they are the next committed ones."""
+        """What is wrong with the entries that a node applies; empty if they are the next committed
+        ones.
+        """
         name, committed = f"n{s.host.id}", ready.committed
         if ready.snapshot is not None:
             s.applied = ready.snapshot.last_index
@@ -126,7 +135,10 @@ class Comparison:
             )
             return f"{name} {wrong}; it had applied the entries up to {s.applied}"
         if last > s.view.commit_index:
-            return f"{name} applies entries up to {last}, but has committed only entries up to {s.view.commit_index}"
+            return (
+                f"{name} applies entries up to {last}, but has committed only entries up to "
+                f"{s.view.commit_index}"
+            )
         if self.translation.as_applied(
             self.run.peek("log", s.node)[first - 1 : last]
         ) != self.translation.entries(committed):
@@ -139,7 +151,10 @@ class Comparison:
     def changes(
         self, s: NodeState, after: View | None, sent: Sequence[messages.Message]
     ) -> list[str]:
-        """What an event changed, a line for each variable. The run must be in the state before the event."""
+        """What an event changed, a line for each variable.
+
+        The run must be in the state before the event.
+        """
         run, n, view = self.run, s.node, after or s.view
         shown = after or s.host.disk.storage.hard_state()
         values = {
@@ -152,7 +167,8 @@ class Comparison:
         held = run.peek("log", n)
         if len(held) != view.last_index:
             lines.append(
-                f"log[{n!r}]: {_entries(len(held))} -> {view.last_index}, the last of term {view.last_term}"
+                f"log[{n!r}]: {_entries(len(held))} -> {view.last_index}, "
+                f"the last of term {view.last_term}"
             )
         translated = dict.fromkeys(self.translation.translate_all(sent))
         return lines + [

@@ -1,4 +1,7 @@
-"""Finds the steps of the spec for a crash. The first part of an unfinished disk write may have survived."""
+"""Finds the steps of the spec for a crash.
+
+The first part of an unfinished disk write may have survived.
+"""
 
 from __future__ import annotations
 
@@ -73,7 +76,8 @@ def _store_received(search: RaftSearch, s: NodeState, writing: Sequence[NodeEven
 
     if is_stored():
         return
-    # One AppendEntries may overwrite the entries of another. So try which of them left their entries: all as far as they agree, or the last ones.
+    # One AppendEntries may overwrite the entries of another. So try which of them left their
+    # entries: all as far as they agree, or the last ones.
     for whole in range(len(writing)):
         for number, e in enumerate(writing):
             _store(search, s, e, found, whole=number < whole)

@@ -1,4 +1,7 @@
-"""What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs. See `conformance/making/duties.py`."""
+"""What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs.
+
+See `conformance/making/duties.py`.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ from impl.raft.messages import InstallSnapshot
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
 
-MATCH_IS_HIGHEST = "A leader's matchIndex is the highest entry known to be on the follower, and never falls (Raft, Figure 2)."
+MATCH_IS_HIGHEST = (
+    "A leader's matchIndex is the highest entry known to be on the follower, "
+    "and never falls (Raft, Figure 2)."
+)
 
 
 def _commit_index(c: RaftCluster) -> int:
@@ -24,7 +30,9 @@ def _commit_index(c: RaftCluster) -> int:
 
 
 def demand_commit(c: RaftCluster, rule: str) -> None:
-    """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its next tick."""
+    """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its
+    next tick.
+    """
     c.tick(1)
     talk(c, [1])
     held = [
@@ -55,7 +63,9 @@ def old_acknowledgement(c: RaftCluster) -> None:
 
 
 def refusal_after_an_acknowledgement(c: RaftCluster) -> None:
-    """A follower has acknowledged an entry, and refuses a later one, because the one between was lost. What it has acknowledged still counts."""
+    """A follower has acknowledged an entry, and refuses a later one, because the one between was
+    lost. What it has acknowledged still counts.
+    """
     c.elect(1)
     c.propose(1)
     round_trip(c, 1, 2)
@@ -84,7 +94,8 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
     demand(
         c,
         found <= written,
-        f"n1 has commit_index {found}, but a majority has on its disks only the entries up to {written}",
+        f"n1 has commit_index {found}, but a majority has on its disks only the entries up "
+        f"to {written}",
         rule,
     )
     demand_commit(
@@ -137,7 +148,10 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     talk(c, [leader, follower])
     c.cut(leader, other)
     c.transfer(leader, other)
-    rule = "A leader stops accepting commands and updates its successor, which is then elected at once (dissertation, section 3.10)."
+    rule = (
+        "A leader stops accepting commands and updates its successor, which is then elected at "
+        "once (dissertation, section 3.10)."
+    )
     demand(
         c,
         not c.propose(leader),
@@ -148,7 +162,8 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     demand(
         c,
         c.role(other) == "leader",
-        f"all messages arrived, but n{other} did not take over from n{leader} within an election timeout",
+        f"all messages arrived, but n{other} did not take over from n{leader} within an "
+        "election timeout",
         rule,
     )
 
@@ -175,7 +190,10 @@ def slow_transfer(c: RaftCluster) -> None:
 
 @with_settings(max_uncommitted_bytes=40, max_inflight=2)
 def silent_followers(c: RaftCluster) -> None:
-    """The leader limits what it accepts, and what it sends. Acknowledgements are lost; after later ones, it has as much room as before."""
+    """The leader limits what it accepts, and what it sends.
+
+    Acknowledgements are lost; after later ones, it has as much room as before.
+    """
     sent = []
     for _ in range(2):
         n = demand_backpressure(c, "max_uncommitted_bytes")

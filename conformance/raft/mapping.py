@@ -1,8 +1,10 @@
-"""The refinement mapping: the state of `spec/deployed_raft.py` as a function of the state of a cluster.
+"""The refinement mapping: the state of `spec/deployed_raft.py` as a function of the state of a
+cluster.
 
-Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it handed out the last Ready that is
-on its disk*. A crash loses only younger changes, and the spec never had those. A leader is ahead of its disk, because it sends
-entries while it writes them: the spec sees it as it was when it handed out its last Ready. `docs/check-a-refactor.md` explains why
+Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
+handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec
+never had those. A leader is ahead of its disk, because it sends entries while it writes them: the
+spec sees it as it was when it handed out its last Ready. `docs/check-a-refactor.md` explains why
 this is enough.
 """
 
@@ -41,7 +43,9 @@ class RaftLog(Protocol):
 
 
 class RaftNode(Protocol):
-    """What the checker reads of a node after each event: variables of Figure 2. How a node stores everything else is its own business.
+    """What the checker reads of a node after each event: variables of Figure 2.
+
+    How a node stores everything else is its own business.
 
     What `rules/` reads besides is optional.
     """
@@ -131,7 +135,10 @@ def node(n: int | None) -> spec.Node | None:
 
 
 def log(s: NodeState, translation: Translation, first: int = 1) -> tuple[Entry, ...]:
-    """The entries on disk from a position on, and those that a leader is still writing. A snapshot counts as the entries that it replaces."""
+    """The entries on disk from a position on, and those that a leader is still writing.
+
+    A snapshot counts as the entries that it replaces.
+    """
     storage, unwritten = s.host.disk.storage, s.unwritten
     held_from = storage.first_index()
     last = storage.last_index() if unwritten is None else unwritten.first_index - 1

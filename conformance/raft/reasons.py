@@ -1,4 +1,6 @@
-"""Why an implementation of Raft diverges, in the sentences of `ionian trace validate`: for steps that the spec allows with another effect."""
+"""Why an implementation of Raft diverges, in the sentences of `ionian trace validate`: for steps
+that the spec allows with another effect.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +91,8 @@ class _Wrong:
         if m is None or self.after.role is not Role.CANDIDATE or m.term != self.after.current_term:
             return None
         return Reason(
-            f"{self.n} must become follower: {self._this(m)} comes from the leader of term {m.term}",
+            f"{self.n} must become follower: {self._this(m)} comes from the leader of "
+            f"term {m.term}",
             raft_rules.CANDIDATE_YIELDS,
         )
 
@@ -101,7 +104,10 @@ class _Wrong:
             ):
                 return term_falls(str(self.n), term, self.after.current_term)
             case "current_term" if self.after.role is Role.CANDIDATE:
-                why = f"{self.n} must start its election in term {self._by_spec('current_term')}, not {self.after.current_term}"
+                why = (
+                    f"{self.n} must start its election in term {self._by_spec('current_term')}, "
+                    f"not {self.after.current_term}"
+                )
                 return Reason(why, raft_rules.BEGINS_AS_CANDIDATE)
             case "voted_for":
                 return self._vote(d)

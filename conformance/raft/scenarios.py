@@ -52,7 +52,11 @@ def wait(c: RaftCluster, n: int) -> None:
 
 
 def old_snapshot(c: RaftCluster) -> None:
-    """A snapshot arrives twice. The second time, its receiver has compacted more than it covers, and holds more than it knows to be committed."""
+    """A snapshot arrives twice.
+
+    The second time, its receiver has compacted more than it covers, and holds more than it knows to
+    be committed.
+    """
     c.elect(1)
     snapshot_under_way(c, 1, 3)
     c.deliver(1, 3, again=True)
@@ -100,7 +104,9 @@ def read_after_the_round(c: RaftCluster) -> None:
 
 
 def read_in_a_minority(c: RaftCluster) -> None:
-    """A leader in a minority accepts a read, while the other three nodes have elected a new leader and committed more."""
+    """A leader in a minority accepts a read, while the other three nodes have elected a new leader
+    and committed more.
+    """
     c.elect(1)
     c.propose(1)
     c.calm(3)
@@ -129,7 +135,9 @@ def replaced_while_written(c: RaftCluster) -> None:
 
 
 def snapshot_within_the_log(c: RaftCluster) -> None:
-    """A follower receives a snapshot that ends before its own last entry, and learns that this entry is committed, too."""
+    """A follower receives a snapshot that ends before its own last entry, and learns that this
+    entry is committed, too.
+    """
     c.elect(1)
     c.calm(2)
     for _ in range(3):
@@ -161,7 +169,9 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
 
 
 def answer_of_an_earlier_term(c: RaftCluster) -> None:
-    """A deposed leader leads again, and only then receives a follower's reply from its first term."""
+    """A deposed leader leads again, and only then receives a follower's reply from its
+    first term.
+    """
     c.elect(1)
     c.propose(1)
     c.work(1)
@@ -186,7 +196,11 @@ def stand(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
 
 
 def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
-    """Node 1 leads again. Then node 2's reply from its first term arrives, for entries that node 1 no longer has. It must not count for newer ones."""
+    """Node 1 leads again.
+
+    Then node 2's reply from its first term arrives, for entries that node 1 no longer has. It must
+    not count for newer ones.
+    """
     c.elect(1)
     c.calm(2)
     propose_many(c, 1, 3)
@@ -205,7 +219,9 @@ def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
 
 
 def longer_but_older_log(c: RaftCluster) -> None:
-    """A candidate has more entries than the voter, but the voter's last entry is of a later term."""
+    """A candidate has more entries than the voter, but the voter's last entry is of a
+    later term.
+    """
     c.elect(1)
     c.propose_batch(1)
     c.work(1)
@@ -219,7 +235,10 @@ def longer_but_older_log(c: RaftCluster) -> None:
 
 @with_settings(**SETTINGS, max_batch_bytes=1)
 def old_entries_with_a_new_commit_index(c: RaftCluster) -> None:
-    """A follower's acknowledgements were lost. The leader sends an entry again that is before the follower's commit index."""
+    """A follower's acknowledgements were lost.
+
+    The leader sends an entry again that is before the follower's commit index.
+    """
     c.elect(1)
     for arrives in (True, False):
         c.propose_batch(1)

@@ -24,7 +24,11 @@ def lose_all(c: RaftCluster, sender: int, receiver: int) -> None:
 
 
 def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> None:
-    """A leader restarts and is elected again. Only then its old request for a read is answered. The answer arrives during a new read, when others lead."""
+    """A leader restarts and is elected again.
+
+    Only then its old request for a read is answered. The answer arrives during a new read, when
+    others lead.
+    """
     c.read(leader)
     c.work(leader)
     reboot(c, leader)
@@ -39,7 +43,10 @@ def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> No
 
 
 def cut_off_as_it_hands_over(c: RaftCluster, leader: int, other: int) -> None:
-    """A leader is cut off just as it hands over. Its successor commits more, and then a read arrives at the old leader."""
+    """A leader is cut off just as it hands over.
+
+    Its successor commits more, and then a read arrives at the old leader.
+    """
     c.transfer(leader, other)
     c.work(leader)
     c.deliver_all(leader, other)
@@ -129,7 +136,10 @@ def snapshot_is_not_available(c: RaftCluster, leader: int, other: int) -> None:
 
 
 def terms_ahead_of_the_longest_log(c: RaftCluster, leader: int, other: int) -> None:
-    """The leader alone holds an entry, and restarts. Another node starts elections whose votes are lost. Then only a bare majority stays up."""
+    """The leader alone holds an entry, and restarts.
+
+    Another node starts elections whose votes are lost. Then only a bare majority stays up.
+    """
     c.propose(leader)
     c.work(leader)
     for n in c.hosts:

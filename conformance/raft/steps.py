@@ -1,7 +1,8 @@
 """Guesses which steps of the spec an event is.
 
-The guess starts from the message that the node received, and from the variables that the event changed. It does not look at the
-code of the implementation. First comes the step that handles the message, then whatever else leads to the node's state.
+The guess starts from the message that the node received, and from the variables that the event
+changed. It does not look at the code of the implementation. First comes the step that handles the
+message, then whatever else leads to the node's state.
 """
 
 from __future__ import annotations
@@ -75,7 +76,8 @@ class RaftSearch(StepSearch):
         if e.changed:
             self.approach(s, e)
 
-    # --- The step that handles a message. The spec takes it also where the node ignores the message, if that adds only to what the spec knows.
+    # --- The step that handles a message. The spec takes it also where the node ignores the
+    # message, if that adds only to what the spec knows.
 
     def _request_vote(
         self,
@@ -234,10 +236,12 @@ class RaftSearch(StepSearch):
                 self.take("append_entries", n, peer, append.entries.last)
 
     def _stronger(self, n: Node, peer: Node, m: AppendEntries) -> AppendEntries:
-        """The AppendEntries that the spec sends instead, with at least the same effect on its receiver.
+        """The AppendEntries that the spec sends instead, with at least the same effect on its
+        receiver.
 
-        The leader may have made the message before it committed more. It may also send again what the receiver is known to hold. The
-        receiver has that part of the leader's log on its disk, so leaving it out changes nothing.
+        The leader may have made the message before it committed more. It may also send again what
+        the receiver is known to hold. The receiver has that part of the leader's log on its disk,
+        so leaving it out changes nothing.
         """
         log, match, committed = (
             self.run.peek("log", n),
@@ -270,7 +274,9 @@ class RaftSearch(StepSearch):
             self.take("acknowledge_committed", s.node)
 
     def acknowledge(self, s: NodeState, sent: Sequence[messages.Message]) -> None:
-        """Find what the spec has acknowledged where a follower acknowledges fewer entries than it holds."""
+        """Find what the spec has acknowledged where a follower acknowledges fewer entries than it
+        holds.
+        """
         replies, last = self.run.peek("append_replies"), len(self.run.peek("log", s.node))
         for m in sent:
             if type(m) is messages.AppendReply and m.success:

@@ -1,7 +1,8 @@
 """What `impl/raft` relies on in a storage, as tests for a storage of your own.
 
-A node reads its persisted state through `impl.raft.Storage`; you write this state as each Ready says. Let a class of your tests inherit from
-`StorageContract`, and say how your storage is opened. pytest then runs all checks:
+A node reads its persisted state through `impl.raft.Storage`; you write this state as each Ready
+says. Let a class of your tests inherit from `StorageContract`, and say how your storage is opened.
+pytest then runs all checks:
 
     class TestMyStorage(StorageContract):
         def open(self, folder):
@@ -10,20 +11,26 @@ A node reads its persisted state through `impl.raft.Storage`; you write this sta
 **The contract.**
 
 - What was written before `sync` returned survives every crash.
-- Of what was written later, a crash leaves a beginning: the first writes, in order. The last one may be torn at any byte.
-- An append may be torn between two entries. The old entries that it replaces may already be gone. Any other write is there as a whole, or not at all.
-- After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a torn end, too.
-- A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken for torn.
+- Of what was written later, a crash leaves a beginning: the first writes, in order. The last one
+  may be torn at any byte.
+- An append may be torn between two entries. The old entries that it replaces may already be gone.
+  Any other write is there as a whole, or not at all.
+- After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a
+  torn end, too.
+- A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken
+  for torn.
 - A short write or a failed sync raises an error. No later sync succeeds.
-- If you ask for these checks (`storage_faults.py`): the folder is locked, compaction frees space, and the storage refuses a wiped folder, another owner's,
-  and a later format.
+- If you ask for these checks (`storage_faults.py`): the folder is locked, compaction frees space,
+  and the storage refuses a wiped folder, another owner's, and a later format.
 
 **Which writes are tried.** Every sequence of up to five writes, over an alphabet of eight. Then
 Hypothesis, if it is installed, draws sequences of up to sixty (`storage_sequences.py`).
 
-**How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash leaves one of these copies, in which a file of the next
-write ends anywhere. What should be there is what `impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether `sync` reached the disk.
-So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A storage that syncs outside Python, such as SQLite, cannot be checked.
+**How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash
+leaves one of these copies, in which a file of the next write ends anywhere. What should be there is
+what `impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether `sync`
+reached the disk. So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A
+storage that syncs outside Python, such as SQLite, cannot be checked.
 """
 
 from __future__ import annotations
@@ -66,7 +73,8 @@ class StorageContract(FaultChecks):
             for number, files in run.crashes():
                 found = self._recovered(run.crashed(files))
                 assert found in run.allowed(number), (
-                    f"after a crash in the last of {run.writes[: number + 1]}, the storage holds {found}"
+                    f"after a crash in the last of {run.writes[: number + 1]}, "
+                    f"the storage holds {found}"
                 )
 
     def test_a_storage_goes_on_after_a_crash(self) -> None:

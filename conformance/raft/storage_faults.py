@@ -32,7 +32,10 @@ class FaultChecks(ABC):
 
     @abstractmethod
     def open(self, folder: Path) -> WritableStorage:
-        """Open the storage in a folder, which is empty at first. If it has `close`, that is called."""
+        """Open the storage in a folder, which is empty at first.
+
+        If it has `close`, that is called.
+        """
 
     def open_as(self, folder: Path, cluster: str, node: int, new: bool) -> WritableStorage:
         """Open the storage for one node of one cluster. `new` is true at the node's first start."""
@@ -76,7 +79,9 @@ class FaultChecks(ABC):
                 assert self._recovered(folder) == expected, "a write after zeros was lost"
 
     def test_a_flipped_bit_is_refused(self) -> None:
-        """The storage raises an error and changes no file, or it has lost at most its last write."""
+        """The storage raises an error and changes no file, or it has lost at most its
+        last write.
+        """
         for run in self._runs(lambda _: True):
             with self._opened(run.folder) as storage:
                 _append(storage, b"last")

@@ -1,4 +1,6 @@
-"""Random writes to a storage, what must be there afterwards, and what a crash may leave of its files."""
+"""Random writes to a storage, what must be there afterwards, and what a crash may leave of its
+files.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +26,10 @@ Files: TypeAlias = dict[str, tuple[int, bytes]]
 
 
 class WritableStorage(Storage, Protocol):
-    """A storage, and the methods that write to it. Each writes what the same method of `impl.raft.MemoryStorage` does."""
+    """A storage, and the methods that write to it.
+
+    Each writes what the same method of `impl.raft.MemoryStorage` does.
+    """
 
     def set_hard_state(self, hard_state: HardState) -> None:
         """Write a hard state."""
@@ -118,7 +123,9 @@ class Run:
         )
 
     def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
-        """What crashes may leave, each with the number of writes that were made before the interrupted one."""
+        """What crashes may leave, each with the number of writes that were made before the
+        interrupted one.
+        """
         for number in range(_WRITES):
             before, after = (
                 {name: content for name, (_, content) in files.items()}

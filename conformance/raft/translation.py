@@ -15,11 +15,16 @@ from spec.replicated_log import Entry, Index, Term, Value
 
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None
-"""A message of the spec and the variable that holds it. None for a message that the spec does not have, and for refusals: they tell only a term."""
+"""A message of the spec and the variable that holds it. None for a message that the spec does not
+have, and for refusals: they tell only a term.
+"""
 
 
 class Names(Protocol):
-    """The spec's values for those of the code. Random runs have plain ones, the proof symbolic ones."""
+    """The spec's values for those of the code.
+
+    Random runs have plain ones, the proof symbolic ones.
+    """
 
     def term(self, term: int, /) -> Term:
         """A term."""
@@ -76,7 +81,10 @@ class Translation:
         self._messages: dict[int, tuple[messages.Message, Translated]] = {}
 
     def legend(self) -> dict[str, str]:
-        """What the values of the spec stand for. Its nodes have the same names as those of the cluster."""
+        """What the values of the spec stand for.
+
+        Its nodes have the same names as those of the cluster.
+        """
         return {f"v{number}": _described(command) for number, command in enumerate(self._values, 1)}
 
     def value(self, command: bytes) -> Value:
@@ -126,11 +134,15 @@ class Translation:
         return Window(Index, 0, self.prefix(snapshot.last_index, snapshot.last_term))
 
     def prefix(self, last_index: int, last_term: int) -> tuple[Entry, ...]:
-        """The entries that a snapshot replaces. The last one has the term that the snapshot gives."""
+        """The entries that a snapshot replaces.
+
+        The last one has the term that the snapshot gives.
+        """
         agreed = self._agreed()
         if last_index > len(agreed):
             raise WrongEvent(
-                f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} entries were ever committed"
+                f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} "
+                "entries were ever committed"
             )
         last = agreed[last_index - 1]
         return (

@@ -1,9 +1,11 @@
-"""PySyncObj 0.3.17 has two leaders after two nodes are added at once: both acknowledge commands, and one of them will be lost.
+"""PySyncObj 0.3.17 has two leaders after two nodes are added at once: both acknowledge commands,
+and one of them will be lost.
 
 pip install pysyncobj==0.3.17
 python pysyncobj_members_loss.py
 
-The messages of a connection wait in LINKS until `talk` hands them over, in order. Connections between the two groups are cut.
+The messages of a connection wait in LINKS until `talk` hands them over, in order. Connections
+between the two groups are cut.
 """
 
 import collections

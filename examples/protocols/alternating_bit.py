@@ -1,8 +1,9 @@
 """Exactly-once delivery over a network that loses messages.
 
-Source: Bartlett, Scantlebury and Wilkinson, "A note on reliable full-duplex transmission over half-duplex links", 1969.
-Put `Reordering[...]` around the type of `net`, and a value arrives twice. With `Duplicating[...]` the protocol stays safe,
-but copies of an old frame can arrive for ever in place of the new one.
+Source: Bartlett, Scantlebury and Wilkinson, "A note on reliable full-duplex transmission over
+half-duplex links", 1969. Put `Reordering[...]` around the type of `net`, and a value arrives twice.
+With `Duplicating[...]` the protocol stays safe, but copies of an old frame can arrive for ever in
+place of the new one.
 """
 
 from enum import Enum, auto
@@ -45,7 +46,9 @@ class Frame:
 
 
 class AlternatingBit(Protocol):
-    """The sender repeats a value with a bit until that bit comes back. The next value gets the other bit."""
+    """The sender repeats a value with a bit until that bit comes back. The next value gets the
+    other bit.
+    """
 
     default_scope = Scope(value=2, index=3, channel_slot=2)
     weakly_fair = ("transmit",)

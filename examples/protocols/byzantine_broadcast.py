@@ -1,7 +1,8 @@
 """Reliable broadcast among n nodes of which f may lie.
 
 Source: Bracha, "Asynchronous Byzantine agreement protocols", 1987.
-The faulty nodes have no state: they may tell any node anything. The protocol needs n > 3f; try `--nodes 2`.
+The faulty nodes have no state: they may tell any node anything. The protocol needs n > 3f; try
+`--nodes 2`.
 """
 
 from ionian import (
@@ -30,7 +31,9 @@ class Value(Sort):
 
 
 class ByzantineBroadcast(Protocol):
-    """Nodes echo the sender's value, become ready after enough echoes, and deliver after enough are ready."""
+    """Nodes echo the sender's value, become ready after enough echoes, and deliver after enough are
+    ready.
+    """
 
     default_scope = Scope(node=3, f=1, value=2)
     weakly_fair = ("echo(p)", "get_ready(p)", "deliver(p)")
@@ -88,7 +91,9 @@ class ByzantineBroadcast(Protocol):
 
     @leads_to
     def all_or_none(self, v: Value) -> tuple[bool, bool]:
-        """If a correct sender sends a value, or a correct node delivers it, all correct nodes deliver it."""
+        """If a correct sender sends a value, or a correct node delivers it, all correct nodes
+        deliver it.
+        """
         return self.meant == v or any(self.delivered[p] == v for p in Node), all(
             self.delivered[p] == v for p in Node
         )

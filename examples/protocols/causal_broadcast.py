@@ -42,7 +42,9 @@ class Dependency:
 
 
 class CausalBroadcast(Protocol):
-    """Each message carries the vector clock of its sender. A node holds a message back until it has all that the sender had."""
+    """Each message carries the vector clock of its sender. A node holds a message back until it has
+    all that the sender had.
+    """
 
     default_scope = Scope(node=3, count=1)
     weakly_fair = ("deliver(n)",)

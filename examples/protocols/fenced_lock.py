@@ -1,7 +1,8 @@
 """A lock service with leases and fencing tokens.
 
-Source: Kleppmann, "How to do distributed locking", 2016; the sequencers of Burrows, "The Chubby lock service", 2006.
-A lease may expire at any time, and its holder does not notice: it may be in a long pause.
+Source: Kleppmann, "How to do distributed locking", 2016; the sequencers of Burrows, "The Chubby
+lock service", 2006. A lease may expire at any time, and its holder does not notice: it may be in a
+long pause.
 """
 
 from ionian import (

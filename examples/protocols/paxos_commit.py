@@ -37,7 +37,9 @@ class Ballot(Ordered):
 
 
 class PaxosCommit(Protocol):
-    """The transaction commits if every instance chooses "prepared", and aborts if one chooses otherwise."""
+    """The transaction commits if every instance chooses "prepared", and aborts if one chooses
+    otherwise.
+    """
 
     default_scope = Scope(participant=2, acceptor=2, ballot=2)
     weakly_fair = (

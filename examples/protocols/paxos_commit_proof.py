@@ -16,7 +16,9 @@ class PaxosCommitProof(PaxosCommit):
 
     @lemma("paxos")
     def proposals_are_safe(self) -> bool:
-        """Below a proposal, no other value is chosen or can still be: in each quorum, somebody has left that ballot without a vote."""
+        """Below a proposal, no other value is chosen or can still be: in each quorum, somebody has
+        left that ballot without a vote.
+        """
         return all(
             any(self.promised[p, a] > b and a not in self.accepted_by[p, b] for a in q)
             for p in Participant
@@ -44,7 +46,9 @@ class PaxosCommitProof(PaxosCommit):
 
     @lemma("commit")
     def aborts_have_a_reason(self) -> bool:
-        """If somebody has aborted, a participant has refused, or an instance has chosen "aborted"."""
+        """If somebody has aborted, a participant has refused, or an instance has
+        chosen "aborted".
+        """
         return self.aborted == Set() or any(
             self.says(p, Ballot(0), False) or self.chosen(p, False) for p in Participant
         )

@@ -42,7 +42,9 @@ class Phase(Enum):
 
 
 class Register(Protocol):
-    """A write stores at a majority. A read asks a majority, and stores the newest version at a majority before it returns."""
+    """A write stores at a majority. A read asks a majority, and stores the newest version at a
+    majority before it returns.
+    """
 
     default_scope = Scope(node=3, client=2, version=2)
     weakly_fair = ("exchange(c)", "end_phase(c)")

@@ -1,7 +1,7 @@
 """An election in a ring: the node with the highest number wins.
 
-Source: Chang and Roberts, "An improved algorithm for decentralized extrema-finding in circular configurations of processes", 1979.
-The numbers of the nodes ascend along the ring.
+Source: Chang and Roberts, "An improved algorithm for decentralized extrema-finding in circular
+configurations of processes", 1979. The numbers of the nodes ascend along the ring.
 """
 
 from enum import Enum, auto
@@ -35,7 +35,9 @@ class Role(Enum):
 
 
 class RingElection(Protocol):
-    """A candidate sends its number around the ring. If the number comes back, the candidate has won."""
+    """A candidate sends its number around the ring. If the number comes back, the candidate has
+    won.
+    """
 
     default_scope = Scope(node=4, channel_slot=4)
     weakly_fair = ("stand", "receive(n)")

@@ -1,7 +1,7 @@
 """Termination detection: node 0 finds out that all nodes are idle.
 
-Source: Dijkstra, Feijen and van Gasteren, "Derivation of a termination detection algorithm for distributed computations" (EWD 840), 1983.
-The steps are those of EWD840 in the TLA+ examples.
+Source: Dijkstra, Feijen and van Gasteren, "Derivation of a termination detection algorithm for
+distributed computations" (EWD 840), 1983. The steps are those of EWD840 in the TLA+ examples.
 """
 
 from ionian import (
@@ -25,7 +25,9 @@ class Node(Ordered):
 
 
 class Termination(Protocol):
-    """A token goes round the ring. It turns black if a node may have woken one that the token has passed."""
+    """A token goes round the ring. It turns black if a node may have woken one that the token has
+    passed.
+    """
 
     default_scope = Scope(node=3)
     weakly_fair = ("start_probe", "pass_token")

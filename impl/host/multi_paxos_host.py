@@ -59,7 +59,9 @@ class MultiPaxosHost(LogHost):
         return ready.messages
 
     def must_sync(self) -> bool:
-        """Duty 2: ballots and votes must be synced before `messages_after_write` leave, but the commit index need not."""
+        """Duty 2: ballots and votes must be synced before `messages_after_write` leave, but the
+        commit index need not.
+        """
         ready = self.writing
         return ready is not None and bool(ready.votes or ready.max_bal is not None)
 

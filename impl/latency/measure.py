@@ -1,7 +1,8 @@
 """Measures operations on a simulated cluster, one after the other.
 
-An operation begins when a client's request reaches its node, and ends when that node has the answer. The next one begins after a pause in which all
-effects of the last one have ended. So nothing waits in a queue, and the measured time consists of messages and writes.
+An operation begins when a client's request reaches its node, and ends when that node has the
+answer. The next one begins after a pause in which all effects of the last one have ended. So
+nothing waits in a queue, and the measured time consists of messages and writes.
 """
 
 from __future__ import annotations
@@ -101,7 +102,10 @@ def links(deployment: Deployment) -> dict[Way, Link]:
 
 
 def _one_way(deployment: Deployment, way: Way) -> Latency:
-    """Half a round trip. For an odd number of microseconds, one direction is rounded down and the other up."""
+    """Half a round trip.
+
+    For an odd number of microseconds, one direction is rounded down and the other up.
+    """
     up = way[0] > way[1]
     low, more = (
         (time + up) // 2 for time in (deployment.round_trip(*way), deployment.jitter(*way))

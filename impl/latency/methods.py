@@ -1,4 +1,6 @@
-"""The ways to write and to read whose latency is measured, each with the formula for its minimum."""
+"""The ways to write and to read whose latency is measured, each with the formula for
+its minimum.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +24,9 @@ class Method:
     led: bool
     """Whether its latency includes the round trip to a stable leader."""
     minimum: Callable[[Deployment, int, int, int], int]
-    """The formula for the minimum in microseconds. Its arguments are the deployment, the leader, the client's node and the time of a write."""
+    """The formula for the minimum in microseconds. Its arguments are the deployment, the leader,
+    the client's node and the time of a write.
+    """
     leases: bool = False
     """Whether the leader answers by its lease."""
 

@@ -1,7 +1,9 @@
-"""Formulas for the minimum latency: a message takes half a round trip, processing takes no time, and nothing else is in progress.
+"""Formulas for the minimum latency: a message takes half a round trip, processing takes no time,
+and nothing else is in progress.
 
-Times are in microseconds. `fsync` is the time of a synchronous write. A node's own vote costs no round trip, so its *nearest quorum* is itself and
-the nearest other members that make up a majority with it.
+Times are in microseconds. `fsync` is the time of a synchronous write. A node's own vote costs no
+round trip, so its *nearest quorum* is itself and the nearest other members that make up a majority
+with it.
 """
 
 from __future__ import annotations
@@ -56,16 +58,18 @@ class Deployment:
 
 
 def commit(deployment: Deployment, leader: int, client: int, fsync: int) -> int:
-    """A command under a stable leader, in Raft or Multi-Paxos, from the client's node until that node may answer.
+    """A command under a stable leader, in Raft or Multi-Paxos, from the client's node until that
+    node may answer.
 
-    The leader writes while its messages travel. The replies of its nearest quorum come after its own write. A client at another node adds the
-    round trip to the leader.
+    The leader writes while its messages travel. The replies of its nearest quorum come after its
+    own write. A client at another node adds the round trip to the leader.
     """
     return deployment.round_trip(client, leader) + deployment.quorum_round_trip(leader) + fsync
 
 
 def decree(deployment: Deployment, proposer: int, fsync: int) -> int:
-    """A command in Single-Decree Paxos, without a leader: the proposer writes its ballot, then both phases follow.
+    """A command in Single-Decree Paxos, without a leader: the proposer writes its ballot, then both
+    phases follow.
 
     Each of these three parts begins with a write: the ballot, the promises, the votes.
     """
@@ -73,7 +77,10 @@ def decree(deployment: Deployment, proposer: int, fsync: int) -> int:
 
 
 def read_index(deployment: Deployment, leader: int, client: int) -> int:
-    """A read by ReadIndex: a quorum confirms the leader. A follower first asks the leader. Nothing is written."""
+    """A read by ReadIndex: a quorum confirms the leader.
+
+    A follower first asks the leader. Nothing is written.
+    """
     return deployment.round_trip(client, leader) + deployment.quorum_round_trip(leader)
 
 

@@ -1,7 +1,7 @@
 """Measures the outage after the loss of a leader: the time without a successful write.
 
-Ten clients write all the time, and retry if no answer comes. So the cluster is under load when its leader crashes, and some followers lack
-the latest entries.
+Ten clients write all the time, and retry if no answer comes. So the cluster is under load when its
+leader crashes, and some followers lack the latest entries.
 """
 
 from __future__ import annotations
@@ -29,10 +29,12 @@ _ANSWERS = 10
 
 
 def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = None) -> int:
-    """The election timeout in microseconds: the wanted one, or one second, or longer if the network or the disks are slow.
+    """The election timeout in microseconds: the wanted one, or one second, or longer if the network
+    or the disks are slow.
 
     Raises:
-        LatencyError: The wanted timeout is so short that followers would start elections before they can hear from a leader.
+        LatencyError: The wanted timeout is so short that followers would start elections before
+            they can hear from a leader.
     """
     if wanted is None:
         return max(_USUAL, ROUND_TRIPS * max(deployment.longest_round_trip, fsync))
@@ -40,13 +42,15 @@ def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = No
     if wanted < least:
         where = f"{wanted / MICROSECONDS:g} ms is too short for {deployment.topology.name}"
         raise LatencyError(
-            f"--election-timeout: {where}; choose at least {least / MICROSECONDS:g} ms, which is two round trips and two fsyncs"
+            f"--election-timeout: {where}; choose at least {least / MICROSECONDS:g} ms, "
+            "which is two round trips and two fsyncs"
         )
     return wanted
 
 
 def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
-    """Microseconds from the last write under a leader that crashes to the first one under the next leader.
+    """Microseconds from the last write under a leader that crashes to the first one under the next
+    leader.
 
     Args:
         deployment: The nodes and their regions.
@@ -80,13 +84,17 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
 def _go_on(run: Simulation, time: int, timeout: int) -> None:
     if run.now > _MOST_TIMEOUTS * timeout:
         raise LatencyError(
-            f"no leader lasts with {timeout / MICROSECONDS:g} ms as election timeout; choose a longer --election-timeout or a shorter --fsync"
+            f"no leader lasts with {timeout / MICROSECONDS:g} ms as election timeout; "
+            "choose a longer --election-timeout or a shorter --fsync"
         )
     run.run(until=run.now + time)
 
 
 def _leaders(run: Simulation) -> dict[int, int]:
-    """The nodes that are leader, with their terms. There are several while an earlier leader has not heard of the next one."""
+    """The nodes that are leader, with their terms.
+
+    There are several while an earlier leader has not heard of the next one.
+    """
     return {
         host.id: host.node.current_term
         for host in run.hosts.values()

@@ -26,7 +26,8 @@ def draw(studies: Sequence[Study], title: str, path: Path) -> None:
     """Draw all figures of a topology. Equal figures give equal files."""
     import matplotlib.figure  # noqa: PLC0415  # an extra, and slow to import
 
-    # A fixed salt makes equal pictures equal files. Mathematical text is off, because a region's name may contain `$`.
+    # A fixed salt makes equal pictures equal files. Mathematical text is off, because a region's
+    # name may contain `$`.
     with matplotlib.rc_context({"svg.hashsalt": "ionian", "text.parse_math": False}):
         figure = matplotlib.figure.Figure(
             figsize=(1.5 + len(studies) * (0.8 + 0.95 * max(len(s.homes) for s in studies)), 7),

@@ -1,4 +1,6 @@
-"""Measures all latency figures of a topology: minimum, p50 and p99 for each method, leader region and client region."""
+"""Measures all latency figures of a topology: minimum, p50 and p99 for each method, leader region
+and client region.
+"""
 
 from __future__ import annotations
 
@@ -99,7 +101,9 @@ class Study:
     election_timeout: int
     """In microseconds."""
     outages: tuple[int, ...]
-    """For each crash of a leader, the microseconds without a successful write, in ascending order."""
+    """For each crash of a leader, the microseconds without a successful write, in
+    ascending order.
+    """
 
     @property
     def homes(self) -> dict[str, int]:
@@ -122,7 +126,9 @@ class Study:
         return sorted(self.homes, key=self.wait)
 
     def wait(self, leader: str) -> tuple[int, int]:
-        """The minimum latency of a write with the leader in this region: for a client there, then the sum over all regions."""
+        """The minimum latency of a write with the leader in this region: for a client there, then
+        the sum over all regions.
+        """
         times = {client: self.find("raft", client, leader).minimum for client in self.homes}
         return times[leader], sum(times.values())
 
@@ -192,7 +198,8 @@ def run_study(
     """Measure a cluster of this many nodes with these methods.
 
     Raises:
-        LatencyError: The topology cannot place the nodes, or the election timeout is too short for a stable leader.
+        LatencyError: The topology cannot place the nodes, or the election timeout is too short for
+            a stable leader.
     """
     deployment = Deployment.of(topology, nodes)
     timeout = outage.election_timeout(deployment, settings.fsync, settings.election_timeout)

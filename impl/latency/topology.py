@@ -1,7 +1,8 @@
 """Topologies: the regions of a cluster and the round trips between them, read from TOML files.
 
-The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitter_ms` (milliseconds, with a row and a column for each region)
-and `placement` (for each number of nodes, the region of each node). `docs/simulate-a-cluster.md` describes them.
+The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitter_ms`
+(milliseconds, with a row and a column for each region) and `placement` (for each number of nodes,
+the region of each node). `docs/simulate-a-cluster.md` describes them.
 """
 
 from __future__ import annotations
@@ -103,7 +104,10 @@ def find_topology(reference: str, read: Callable[[Path], str] = _read) -> Topolo
 
 
 def parse(text: str, name: str) -> Topology:
-    """Read a topology from TOML text. Raises LatencyError, which begins with `name`, if the text is invalid."""
+    """Read a topology from TOML text.
+
+    Raises LatencyError, which begins with `name`, if the text is invalid.
+    """
     try:
         return _topology(name, tomllib.loads(text, parse_float=Decimal))
     except (tomllib.TOMLDecodeError, RecursionError) as error:
@@ -113,7 +117,10 @@ def parse(text: str, name: str) -> Topology:
 
 
 def microseconds(milliseconds: Decimal) -> int:
-    """A time, rounded to microseconds. Raises ValueError with the reason if this is not possible."""
+    """A time, rounded to microseconds.
+
+    Raises ValueError with the reason if this is not possible.
+    """
     if not milliseconds.is_finite():
         raise ValueError(f"{milliseconds} is not a number of milliseconds")
     if milliseconds < 0:
@@ -172,7 +179,8 @@ def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
     for region, row in zip(regions, value, strict=True):
         if len(row) != size:
             raise LatencyError(
-                f"{key}: not square: the row of {region} has {len(row)} numbers; it must have {size}, one for each region"
+                f"{key}: not square: the row of {region} has {len(row)} numbers; "
+                f"it must have {size}, one for each region"
             )
     rows = tuple(
         tuple(_time(f"{key}[{i}][{j}]", cell) for j, cell in enumerate(row))
@@ -181,7 +189,10 @@ def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
     for i in range(size):
         for j in range(i):
             if abs(rows[i][j] - rows[j][i]) > max(_NOISE, min(rows[i][j], rows[j][i]) // 10):
-                there = f"{regions[j]} to {regions[i]} and back is {value[j][i]}, {regions[i]} to {regions[j]} and back is {value[i][j]}"
+                there = (
+                    f"{regions[j]} to {regions[i]} and back is {value[j][i]}, "
+                    f"{regions[i]} to {regions[j]} and back is {value[i][j]}"
+                )
                 raise LatencyError(f"{key}: not symmetric: {there}; they may differ by a tenth")
     return tuple(tuple((rows[i][j] + rows[j][i]) // 2 for j in range(size)) for i in range(size))
 

@@ -1,17 +1,20 @@
-"""A replicated log by Multi-Paxos, as state machines without input or output: one `Node` for each member of the cluster.
+"""A replicated log by Multi-Paxos, as state machines without input or output: one `Node` for each
+member of the cluster.
 
-Lamport, "Paxos Made Simple" (2001), section 3. Each slot of the log is an instance of Single-Decree Paxos, and a ballot holds
-for all slots. A leader goes through phase 1 once, for all open slots together. Then a command takes one round trip. Slots do
-not wait for earlier ones, and one message can carry several. A new leader proposes again what may have been chosen, and no-ops
-in the gaps. A follower that has fallen behind votes for the chosen commands in the ballot of the present leader. There is no
-second way to learn them.
+Lamport, "Paxos Made Simple" (2001), section 3. Each slot of the log is an instance of Single-Decree
+Paxos, and a ballot holds for all slots. A leader goes through phase 1 once, for all open slots
+together. Then a command takes one round trip. Slots do not wait for earlier ones, and one message
+can carry several. A new leader proposes again what may have been chosen, and no-ops in the gaps. A
+follower that has fallen behind votes for the chosen commands in the ballot of the present leader.
+There is no second way to learn them.
 
-Any node can answer a read, after one round trip to its nearest quorum. The leader is not needed, and no slot is used: a quorum
-of voters has a member in every other quorum. A read waits for the last slot in which one of them has voted. So the leader
-proposes no-ops up to the last slot in which any node has voted.
+Any node can answer a read, after one round trip to its nearest quorum. The leader is not needed,
+and no slot is used: a quorum of voters has a member in every other quorum. A read waits for the
+last slot in which one of them has voted. So the leader proposes no-ops up to the last slot in which
+any node has voted.
 
-The caller passes events to the node with `tick`, `step`, `propose`, `propose_batch` and `read`. The node answers with a
-`Ready`: work for the caller, which `advance` ends.
+The caller passes events to the node with `tick`, `step`, `propose`, `propose_batch` and `read`. The
+node answers with a `Ready`: work for the caller, which `advance` ends.
 
     while True:
         ...                                   # ticks, messages, proposals
@@ -26,24 +29,29 @@ The caller passes events to the node with `tick`, `step`, `propose`, `propose_ba
 
 The caller's duties:
 
-1.  **Persist in order**: `max_bal`, then `votes`, then `commit_index`. A crash may then leave only a beginning of this
-    sequence. A commit index without its votes, or a vote without its ballot, is a state that no node can be in.
-2.  **Persist before you send** `messages_after_write`. These are requests for promises, promises and votes. `commit_index` need
-    not be synced: a node that loses it learns it again from the others.
-3.  **`messages` may leave at once**, in parallel with the write. A leader's own promise and votes count from `advance` on.
-4.  **Apply in order, each once**: `committed` goes to the state machine. Empty commands change nothing.
-5.  **One Ready at a time.** Call `advance` after the write, and before the next `ready`. In between, the node takes ticks,
-    messages and proposals. Only one thread at a time may use a node.
-6.  **The network may do anything** but change a message: lose, delay, reorder, duplicate. If a forwarded proposal is
-    duplicated, it is proposed twice. Clients that must avoid this number their commands. Messages are values: do not change
-    them, nor their lists.
-7.  **Tick** at regular intervals. An election takes 1 to 2 times `election_ticks` ticks. Safety does not depend on time.
-8.  **Restart** a node that crashed from its storage, and say how much its state machine has applied.
-9.  **Reads.** Answer a read of `read_states` from the state machine after it has applied `read_index`. If no answer comes
-    within an election timeout, ask again. Contexts tell reads apart, also those before a restart, so use each only once.
+1. **Persist in order**: `max_bal`, then `votes`, then `commit_index`. A crash may then leave only a
+   beginning of this sequence. A commit index without its votes, or a vote without its ballot, is a
+   state that no node can be in.
+2. **Persist before you send** `messages_after_write`. These are requests for promises, promises and
+   votes. `commit_index` need not be synced: a node that loses it learns it again from the others.
+3. **`messages` may leave at once**, in parallel with the write. A leader's own promise and votes
+   count from `advance` on.
+4. **Apply in order, each once**: `committed` goes to the state machine. Empty commands change
+   nothing.
+5. **One Ready at a time.** Call `advance` after the write, and before the next `ready`. In between,
+   the node takes ticks, messages and proposals. Only one thread at a time may use a node.
+6. **The network may do anything** but change a message: lose, delay, reorder, duplicate. If a
+   forwarded proposal is duplicated, it is proposed twice. Clients that must avoid this number their
+   commands. Messages are values: do not change them, nor their lists.
+7. **Tick** at regular intervals. An election takes 1 to 2 times `election_ticks` ticks. Safety does
+   not depend on time.
+8. **Restart** a node that crashed from its storage, and say how much its state machine has applied.
+9. **Reads.** Answer a read of `read_states` from the state machine after it has applied
+   `read_index`. If no answer comes within an election timeout, ask again. Contexts tell reads
+   apart, also those before a restart, so use each only once.
 
-Malformed messages raise MessageError and change nothing. Messages of unknown senders are ignored and counted
-(`ignored_messages`). The log is kept whole: there is no compaction.
+Malformed messages raise MessageError and change nothing. Messages of unknown senders are ignored
+and counted (`ignored_messages`). The log is kept whole: there is no compaction.
 """
 
 from impl.multi_paxos.config import Config

@@ -27,5 +27,6 @@ class Overloaded(ProposalRefused):
     def __init__(self, open_slots: int, limit: int) -> None:
         self.open_slots, self.limit = open_slots, limit
         super().__init__(
-            f"{open_slots} slots are open, at most {limit} may be; try again when some of them are chosen"
+            f"{open_slots} slots are open, at most {limit} may be; "
+            "try again when some of them are chosen"
         )

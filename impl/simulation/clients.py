@@ -1,7 +1,8 @@
 """Clients: each sends one operation at a time, retries if no answer comes, and records the result.
 
-If a client gives up, its operation has an unknown outcome in the history, unless every host that it asked has rejected it. A client chooses the next
-host at random. If a host names the leader, the client asks the leader.
+If a client gives up, its operation has an unknown outcome in the history, unless every host that it
+asked has rejected it. A client chooses the next host at random. If a host names the leader, the
+client asks the leader.
 """
 
 from __future__ import annotations
@@ -63,7 +64,8 @@ class Clients:
         self._ids = tuple(run.hosts)
         self._clients = [Client(n, random.choice(self._ids)) for n in range(workload.clients)]
         self._stopped = False
-        # The clients that wait at each host: by the client's number for a command, by the context for a read.
+        # The clients that wait at each host: by the client's number for a command, by the context
+        # for a read.
         self._commands: dict[int, dict[int, int]] = {n: {} for n in self._ids}
         self._reads: dict[int, dict[bytes, Request]] = {n: {} for n in self._ids}
         for n in range(workload.clients):
@@ -159,7 +161,9 @@ class Clients:
             )
 
     def collect(self, host: Host) -> None:
-        """Reply to the clients whose commands the host has applied, or whose reads it may answer."""
+        """Reply to the clients whose commands the host has applied, or whose reads it
+        may answer.
+        """
         commands, reads = self._commands[host.id], self._reads[host.id]
         for _, reply in host.completed:
             if commands.get(reply.client) == reply.sequence:

@@ -38,7 +38,9 @@ class SimulatedCluster:
     """The time of a write."""
     tick: int = 10 * MILLISECOND
     clocks: Mapping[int, float] = field(default_factory=dict)
-    """For each host with a slow or fast clock: the factor by which the time between two ticks is longer."""
+    """For each host with a slow or fast clock: the factor by which the time between two ticks is
+    longer.
+    """
     spares: int = 0
     """For Raft: this many more hosts, which are no members until a change adds them."""
     drift: float | None = None

@@ -1,6 +1,9 @@
-"""The faults of a simulated run: crashes, partitions, slow disks and others. `nemesis.py` chooses them at random, `simulation.py` injects them.
+"""The faults of a simulated run: crashes, partitions, slow disks and others.
 
-Times are in microseconds of virtual time. Faults may overlap. When all of them have ended, hosts, links, clocks and disks are as before.
+`nemesis.py` chooses them at random, `simulation.py` injects them.
+
+Times are in microseconds of virtual time. Faults may overlap. When all of them have ended, hosts,
+links, clocks and disks are as before.
 """
 
 from __future__ import annotations
@@ -66,8 +69,9 @@ class LastingFault(Fault):
 class Crash(LastingFault):
     """Hosts crash, and later restart from their disks.
 
-    With `surviving`, a host crashes during its next write and leaves it incomplete: only the first `surviving` parts (a hard state, an entry, a vote, ...)
-    are on the disk. Otherwise, everything that is not synced is lost.
+    With `surviving`, a host crashes during its next write and leaves it incomplete: only the first
+    `surviving` parts (a hard state, an entry, a vote, ...) are on the disk. Otherwise, everything
+    that is not synced is lost.
     """
 
     hosts: tuple[int, ...]
@@ -141,7 +145,10 @@ class SlowDisk(LastingFault):
 
 @dataclass(frozen=True)
 class Drift(LastingFault):
-    """A host's clock is slow, or fast if the factor is below 1. The factor is for the time between two ticks."""
+    """A host's clock is slow, or fast if the factor is below 1.
+
+    The factor is for the time between two ticks.
+    """
 
     host: int
     factor: float
@@ -153,7 +160,9 @@ class Drift(LastingFault):
 
 @dataclass(frozen=True)
 class StrandLeader(LastingFault):
-    """The worst case for a lease: whoever leads is cut off, its clock is slow, and all others are fast."""
+    """The worst case for a lease: whoever leads is cut off, its clock is slow, and all others are
+    fast.
+    """
 
 
 @dataclass(frozen=True)

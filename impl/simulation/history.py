@@ -1,4 +1,6 @@
-"""The history of a run: each client operation, its times and its result, in the format `ionian` of `ionian linearize`."""
+"""The history of a run: each client operation, its times and its result, in the format `ionian` of
+`ionian linearize`.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +30,9 @@ class Operation:
     returned_event: int | None = None
     result: Value = None
     outcome: Literal["ok", "fail", "unknown"] = "unknown"
-    """`ok`; `fail` if every host that was asked has rejected it; `unknown` if it may take effect at any time, or never."""
+    """`ok`; `fail` if every host that was asked has rejected it; `unknown` if it may take effect at
+    any time, or never.
+    """
 
     def to_json(self) -> dict[str, Any]:
         """The fields of the format. Its times are the numbers of events."""
@@ -45,14 +49,18 @@ class Operation:
 
 
 def to_text(operations: Sequence[Operation], faults: Sequence[tuple[Fault, str]] = ()) -> str:
-    """A history as the text of a file: one line of JSON for each operation, then one for each fault, with its description."""
+    """A history as the text of a file: one line of JSON for each operation, then one for each
+    fault, with its description.
+    """
     moments = [(o.invoked, o.invoked_event) for o in operations] + [
         (o.returned or 0, o.returned_event or 0) for o in operations
     ]
     moments.sort()
 
     def position(time: int) -> float:
-        """A time among the numbers of events: just after the last invocation or response before it."""
+        """A time among the numbers of events: just after the last invocation or response
+        before it.
+        """
         earlier = bisect_left(moments, (time, 0))
         return moments[earlier - 1][1] + 0.5 if earlier else 0
 

@@ -24,7 +24,10 @@ class Constant:
 
 @dataclass(frozen=True)
 class Exponential:
-    """`low` plus an exponentially distributed time with the given `mean`. Most times are short, and a few are long."""
+    """`low` plus an exponentially distributed time with the given `mean`.
+
+    Most times are short, and a few are long.
+    """
 
     low: int
     mean: int

@@ -1,7 +1,8 @@
-"""State machines to replicate: a register and a key-value store, with sessions that execute each command once.
+"""State machines to replicate: a register and a key-value store, with sessions that execute each
+command once.
 
-A client numbers its commands, and repeats a command with the same number until it gets a reply (dissertation, section 6.3). Each command
-contains its client and its number.
+A client numbers its commands, and repeats a command with the same number until it gets a reply
+(dissertation, section 6.3). Each command contains its client and its number.
 """
 
 from __future__ import annotations
@@ -73,7 +74,10 @@ KEY_VALUE: Final = Model(
 
 
 class Sessions:
-    """One object for each key. A repeated command gets its earlier reply, and is not executed again."""
+    """One object for each key.
+
+    A repeated command gets its earlier reply, and is not executed again.
+    """
 
     def __init__(self, model: Model) -> None:
         self._model = model

@@ -1,7 +1,8 @@
 """Chooses clusters and fault schedules at random, from a seed.
 
-Each run has its own mix: some have no crashes, some have nothing but crashes, some have a slow network or no CheckQuorum. This finds more errors than
-runs that each contain everything (Groce et al., "Swarm Testing", 2012).
+Each run has its own mix: some have no crashes, some have nothing but crashes, some have a slow
+network or no CheckQuorum. This finds more errors than runs that each contain everything (Groce et
+al., "Swarm Testing", 2012).
 """
 
 from __future__ import annotations
@@ -29,7 +30,9 @@ from impl.simulation.latency import MILLISECOND, SECOND, Exponential
 from impl.simulation.network import Link
 
 LENGTHS: Final = (1 * MILLISECOND, 4_000 * MILLISECOND)
-"""The range for the duration of a fault. A host may be back during an election, or long after it."""
+"""The range for the duration of a fault. A host may be back during an election, or long
+after it.
+"""
 INTERVALS: Final = (50 * MILLISECOND, 800 * MILLISECOND)
 """The range for the mean time between two faults. Each schedule has its own."""
 
@@ -95,7 +98,10 @@ _SETTINGS: Final[dict[str, dict[str, tuple[Any, ...]]]] = {
 
 
 def draw_cluster(seed: int, protocol: str, nodes: int) -> SimulatedCluster:
-    """A cluster with random settings, network, disks and clocks. Raises ValueError if the protocol is unknown."""
+    """A cluster with random settings, network, disks and clocks.
+
+    Raises ValueError if the protocol is unknown.
+    """
     random = Random(f"cluster of {seed}")
     settings = {name: random.choice(values) for name, values in _SETTINGS.get(protocol, {}).items()}
     link = Link(Exponential(random.choice((50, 500)), random.choice((50, 500, 3_000))))
@@ -141,7 +147,10 @@ def draw_faults(
 
 
 def draw_outage(seed: int, hosts: tuple[int, ...], at: int, until: int) -> tuple[Fault, ...]:
-    """A minority of the hosts that is down at the end of a run, when all other faults have ended. In some runs, no host is down."""
+    """A minority of the hosts that is down at the end of a run, when all other faults have ended.
+
+    In some runs, no host is down.
+    """
     random = Random(f"outage of {seed}")
     down = random.sample(hosts, random.randint(0, (len(hosts) - 1) // 2))
     return (Crash(at, until, tuple(sorted(down))),) if down else ()
@@ -169,7 +178,10 @@ def draw_strandings(seed: int, duration: int) -> tuple[Fault, ...]:
 
 
 def with_leases(seed: int, cluster: SimulatedCluster) -> SimulatedCluster:
-    """A Raft cluster with random leases. Long ones outlast an election, so new leaders must wait."""
+    """A Raft cluster with random leases.
+
+    Long ones outlast an election, so new leaders must wait.
+    """
     random = Random(f"leases of {seed}")
     lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}
     return replace(cluster, settings={**cluster.settings, **lease})

@@ -16,7 +16,10 @@ _DETOUR = 8
 
 @dataclass(frozen=True)
 class Link:
-    """How messages travel from one host to another. The probabilities are independent for each message."""
+    """How messages travel from one host to another.
+
+    The probabilities are independent for each message.
+    """
 
     latency: Latency = Exponential(400, 200)
     """Each message gets its own random latency, so messages can overtake each other."""
@@ -24,7 +27,9 @@ class Link:
     duplication: float = 0.0
     """The probability that a message arrives a second time, with its own latency."""
     reordering: float = 0.0
-    """The probability that a message is delayed by eight latencies instead of one, so that later messages overtake it."""
+    """The probability that a message is delayed by eight latencies instead of one, so that later
+    messages overtake it.
+    """
     cut: bool = False
     """If true, nothing arrives."""
 

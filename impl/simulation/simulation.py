@@ -45,8 +45,8 @@ _GLANCE = 100 * MILLISECOND
 class Simulation:
     """A cluster, its clients and its faults.
 
-    Equal arguments give exactly the same run in every process. Each part has its own random source. So the network behaves the same for another
-    workload.
+    Equal arguments give exactly the same run in every process. Each part has its own random source.
+    So the network behaves the same for another workload.
 
     Args:
         cluster: The hosts and their network.
@@ -55,7 +55,8 @@ class Simulation:
         seed: Determines all random choices.
         observer: Called after each event of a host.
         tracer: Called with each event of a Raft node.
-        on_failure: Called with an event that raises an error, and this error. A refusal is one, too.
+        on_failure: Called with an event that raises an error, and this error. A refusal is one,
+            too.
     """
 
     def __init__(
@@ -76,7 +77,9 @@ class Simulation:
         self.strict = False
         """Whether a message that a node rejects ends the run with its error."""
         self.refused: list[str] = []
-        """Messages that hosts rejected because no correct node sends them: time, host and reason. Empty in a correct cluster."""
+        """Messages that hosts rejected because no correct node sends them: time, host and reason.
+        Empty in a correct cluster.
+        """
         model = OBJECTS[workload.object]
         self.hosts: dict[int, Host] = cluster.hosts(
             seed, lambda: Sessions(model), tracer, observer, on_failure
@@ -91,7 +94,9 @@ class Simulation:
         self._scheduled = 0
         self._network, self._disks = Random(f"network of {seed}"), Random(f"disks of {seed}")
         self._lives = dict.fromkeys(cluster.ids, 0)
-        """How often each host has crashed. Events that were scheduled before the last crash do not concern it."""
+        """How often each host has crashed. Events that were scheduled before the last crash do not
+        concern it.
+        """
         self._tearing: dict[int, int] = {}
         """Hosts that will crash during their next write, with the number of parts that survive."""
         self._lasting: list[LastingFault] = []
@@ -137,7 +142,8 @@ class Simulation:
                 handler(target, detail)
         except Exception as error:
             error.add_note(
-                f"at {self.now} µs (event {self.events}, seed {self.seed}), while n{target} handled {detail}"
+                f"at {self.now} µs (event {self.events}, seed {self.seed}), "
+                f"while n{target} handled {detail}"
             )
             raise
         self.now = until
@@ -150,7 +156,8 @@ class Simulation:
     def serves_clients(self, time: int) -> bool:
         """Run on until the cluster has served its clients, at most for this many microseconds.
 
-        It has served them if each client got a reply to an operation that began after this call, and if both reads and updates were among these.
+        It has served them if each client got a reply to an operation that began after this call,
+        and if both reads and updates were among these.
         """
         workload, first, end = self.clients.workload, len(self.history), self.now + time
         kinds = {
@@ -168,7 +175,9 @@ class Simulation:
         return False
 
     def completes_change(self, time: int) -> bool:
-        """Run on until the last change of members is complete, at most for this many microseconds."""
+        """Run on until the last change of members is complete, at most for this
+        many microseconds.
+        """
         end = self.now + time
         while not self.operator.is_done and self.now < end:
             self.run(min(end, self.now + _GLANCE))
@@ -189,7 +198,10 @@ class Simulation:
         self.schedule(fault.at - self.now, self._fault_begins, 0, fault)
 
     def schedule(self, delay: int, handler: Handler, target: int, detail: Any) -> None:
-        """Call a handler after a delay. Events at the same time happen in the order in which they were scheduled."""
+        """Call a handler after a delay.
+
+        Events at the same time happen in the order in which they were scheduled.
+        """
         self._scheduled += 1
         heappush(self._heap, (self.now + delay, self._scheduled, handler, target, detail))
 
@@ -292,7 +304,10 @@ class Simulation:
                 self._lost(message)
 
     def _lost(self, message: Any) -> None:
-        """A message is lost. Nobody notices, except that the sender of a snapshot learns it after a while."""
+        """A message is lost.
+
+        Nobody notices, except that the sender of a snapshot learns it after a while.
+        """
         if type(message) is InstallSnapshot:
             self.schedule(
                 10 * self.cluster.tick, self._report, message.sender, (message.receiver, False)
@@ -372,7 +387,10 @@ class Simulation:
             clock.follow(self.now, self._ticks[n])
 
     def crash(self, host: int, surviving: int = 0) -> None:
-        """Crash a host, unless it is down. Of the writes that are not synced, only the first `surviving` parts reach its disk."""
+        """Crash a host, unless it is down.
+
+        Of the writes that are not synced, only the first `surviving` parts reach its disk.
+        """
         if self.hosts[host].node is not None:
             self._lives[host] += 1
             self.clients.disconnect(host)

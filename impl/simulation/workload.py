@@ -1,4 +1,6 @@
-"""The workload of a run: how many clients there are, what they ask for, how often, and how long they wait."""
+"""The workload of a run: how many clients there are, what they ask for, how often, and how long
+they wait.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +13,9 @@ from impl.simulation.latency import MILLISECOND, Exponential, Latency
 from impl.simulation.machines import KEY_VALUE, REGISTER, Model, Value
 
 OBJECTS: Final[dict[str, Model]] = {"register": REGISTER, "kv": KEY_VALUE, "decree": REGISTER}
-"""The objects for clients: a register and a key-value store for each key, and a register that is written once, by compare-and-set."""
+"""The objects for clients: a register and a key-value store for each key, and a register that is
+written once, by compare-and-set.
+"""
 
 READS: Final = frozenset(("read", "get"))
 
@@ -27,7 +31,9 @@ class Workload:
     reads: float = 0.4
     """The share of reads. The rest are updates of all kinds."""
     roaming: float = 0.2
-    """The probability that a client starts with a random host, instead of the one that answered last."""
+    """The probability that a client starts with a random host, instead of the one that answered
+    last.
+    """
     think: Latency = Exponential(0, 10 * MILLISECOND)
     """The time between two operations."""
     link: Latency = Exponential(100, 100)
@@ -41,7 +47,10 @@ class Workload:
 
 
 class Requests:
-    """Creates random requests. Written values are unique, so a history shows the source of each value."""
+    """Creates random requests.
+
+    Written values are unique, so a history shows the source of each value.
+    """
 
     def __init__(self, workload: Workload, random: Random) -> None:
         self._workload, self._random = workload, random
@@ -50,7 +59,9 @@ class Requests:
         self._recent: defaultdict[str, deque[Value]] = defaultdict(
             lambda: deque([initial], maxlen=3)
         )
-        """The last values that clients tried to write to each key. A compare-and-set expects one of them, so that it often succeeds."""
+        """The last values that clients tried to write to each key. A compare-and-set expects one of
+        them, so that it often succeeds.
+        """
 
     def draw(self) -> tuple[str, str, tuple[Value, ...]]:
         """The name, key and arguments of an operation."""

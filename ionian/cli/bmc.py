@@ -56,8 +56,8 @@ def bmc(
 ) -> int:
     """Check only the first steps of each run, with a solver.
 
-    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the first violation has the fewest steps.
-    Longer behaviours are not checked.
+    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the
+    first violation has the fewest steps. Longer behaviours are not checked.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 stopped early.
     """

@@ -29,7 +29,7 @@ from ionian.report.check import (
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.behaviour.wording import counted, duration
+from model_check.behaviour.wording import counted, duration, summary_of
 from model_check.explore.removals import Removals
 from model_check.explore.result import Result
 from model_check.explore.rule_removal import (
@@ -77,9 +77,9 @@ def break_rules(
 ) -> int:
     """Remove each rule in turn, and show what goes wrong.
 
-    Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to show what the rule prevents. Exit status: 0 if
-    each removal violates a property, 1 if one does not or if SPEC is violated with all its rules,
-    3 if a search was stopped.
+    Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to
+    show what the rule prevents. Exit status: 0 if each removal violates a property, 1 if one does
+    not or if SPEC is violated with all its rules, 3 if a search was stopped.
     """
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
@@ -89,7 +89,8 @@ def break_rules(
     for rule in rules:
         if rule_id(rule) not in known:
             raise SpecError(
-                f"{protocol.ir.name} has no rule `{rule}` to remove; its rules are {', '.join(known)}{did_you_mean(rule, known)}"
+                f"{protocol.ir.name} has no rule `{rule}` to remove; "
+                f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
             )
     chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
     if cover is not None:
@@ -139,7 +140,9 @@ def _print_violated(result: Result, full: bool) -> None:
 
 
 def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: bool | None) -> None:
-    """Print the violation that the removal of a rule leads to, and the command that shows the run."""
+    """Print the violation that the removal of a rule leads to, and the command that shows
+    the run.
+    """
     out, result = console(), removal.result
     if result.verdict == "violated":
         what = Text(
@@ -175,7 +178,8 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
         )
         put(
             out,
-            f"{scope}, {counted(result.distinct_states, 'state')}, {duration(removal.seconds)}{bounds}",
+            f"{scope}, {counted(result.distinct_states, 'state')}, "
+            f"{duration(removal.seconds)}{bounds}",
             2,
             style="dim",
         )
@@ -187,7 +191,7 @@ def _sum_up(removals: Removals) -> None:
     necessary = sum(b.result.verdict == "violated" for b in found)
     out.print()
     for name, meaning in dict.fromkeys(
-        (b.result.property, b.result.explanation.doc.partition("\n")[0])
+        (b.result.property, summary_of(b.result.explanation.doc))
         for b in found
         if b.result.explanation
     ):

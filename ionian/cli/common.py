@@ -1,4 +1,7 @@
-"""Options that the commands on a SPEC share: the protocol, the search, its start and its output. Also builds the protocol of a saved trace."""
+"""Options that the commands on a SPEC share: the protocol, the search, its start and its output.
+
+Also builds the protocol of a saved trace.
+"""
 
 from __future__ import annotations
 
@@ -46,11 +49,18 @@ _LARGEST_CONSTANT = 10_000
 # Each worker has its own buffers, some 100 MB.
 _MOST_WORKERS = 256
 
-_QUORUMS_HELP = "majorities (the default), weighted:2,1,1 (a weight for each member), or explicit:1/2,3 (the sets {1} and {2,3})."
+_QUORUMS_HELP = (
+    "majorities (the default), weighted:2,1,1 (a weight for each member), or explicit:1/2,3 (the "
+    "sets {1} and {2,3})."
+)
 
 
 class UsualCommand(click.Group):
-    """A group such as `trace`. If the user leaves the command's name out, the error shows the whole command line with the first command."""
+    """A group such as `trace`.
+
+    If the user leaves the command's name out, the error shows the whole command line with the first
+    command.
+    """
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
@@ -63,9 +73,13 @@ class UsualCommand(click.Group):
 
 
 class SpecCommand(click.Command):
-    """A command on a SPEC. It reads SPEC first, then has one option for each of the protocol's sorts (`--nodes 3` or `--node 3`).
+    """A command on a SPEC.
 
-    The command's function gets the `protocol`. It does not get the options of the scope, of removed rules and of quorum systems.
+    It reads SPEC first, then has one option for each of the protocol's sorts (`--nodes 3` or
+    `--node 3`).
+
+    The command's function gets the `protocol`. It does not get the options of the scope, of removed
+    rules and of quorum systems.
     """
 
     def __init__(self, name: str | None, **settings: Any) -> None:
@@ -117,7 +131,11 @@ class SpecCommand(click.Command):
         return [argument, *ctx.meta.get("scope_options", []), *options]
 
     def make_parser(self, ctx: click.Context) -> Any:
-        """The parser. The scope's options are added last, so they keep the names that `without_clashes` has left them."""
+        """The parser.
+
+        The scope's options are added last, so they keep the names that `without_clashes` has left
+        them.
+        """
         parser = super().make_parser(ctx)
         for option in ctx.meta.get("scope_options", []):
             option.add_to_parser(parser, ctx)
@@ -156,13 +174,16 @@ class SpecCommand(click.Command):
 
 
 def _refuse_idle_rules(protocol: Protocol) -> None:
-    """A search without a rule says nothing about the rule if its part of the spec is switched off."""
+    """A search without a rule says nothing about the rule if its part of the spec is
+    switched off.
+    """
     for rule in sorted(protocol.without):
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
             options = " ".join(f"{switch_option(name)} {value}" for name, value in needed.items())
             command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
             raise ScopeError(
-                f"--without {rule}: this part of the spec is switched off; add {options}, or run: {command}"
+                f"--without {rule}: this part of the spec is switched off; "
+                f"add {options}, or run: {command}"
             )
 
 
@@ -205,7 +226,9 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
 
 
 def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
-    """Callback of an option for an amount of memory: 500MB, 4GB, 2GiB, or a plain number of bytes."""
+    """Callback of an option for an amount of memory: 500MB, 4GB, 2GiB, or a plain number
+    of bytes.
+    """
     if value is None:
         return None
     match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
@@ -294,7 +317,11 @@ start_options = together(
 
 
 def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
-    """The settings of a search. If the user has not chosen a reduction, the protocol's default is used, unless it conflicts with another option."""
+    """The settings of a search.
+
+    If the user has not chosen a reduction, the protocol's default is used, unless it conflicts with
+    another option.
+    """
     symmetry, eager = asked["symmetry"], asked["eager"]
     if symmetry is None:
         symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
@@ -302,7 +329,8 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     if cover and (eager is False or asked["max_depth"] is not None):
         other = "--no-eager" if eager is False else "--max-depth"
         raise IonianError(
-            f"--cover and {other} do not go together: covering sends all messages at once. Leave one of them out."
+            f"--cover and {other} do not go together: covering sends all messages at once. "
+            "Leave one of them out."
         )
     eager = cover or eager
     if eager is None:
@@ -315,7 +343,10 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
 
 
 def after_counterexample(html_file: Path | None) -> str:
-    """The options that help to understand a counterexample. All commands that find one have them."""
+    """The options that help to understand a counterexample.
+
+    All commands that find one have them.
+    """
     return (
         f"next: open {html_file} in a browser"
         if html_file
@@ -325,7 +356,9 @@ def after_counterexample(html_file: Path | None) -> str:
 
 @dataclass(frozen=True)
 class Output:
-    """How the user wants the result of a search: what the report shows, and which files are written."""
+    """How the user wants the result of a search: what the report shows, and which files are
+    written.
+    """
 
     full: bool
     stats: bool
@@ -340,7 +373,10 @@ class Output:
         print_report: Callable[..., None],
         next_step: str = "",
     ) -> int:
-        """Write the files, print the report, and return the exit status. `next_step` is printed if there is no counterexample."""
+        """Write the files, print the report, and return the exit status.
+
+        `next_step` is printed if there is no counterexample.
+        """
         if result.trace is None or self.html_file is None:
             write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         else:
@@ -356,7 +392,9 @@ class Output:
 
 
 def output_options(command: Callable[..., int]) -> Callable[..., int]:
-    """For a command that makes one search: add the options of `Output`, and pass them as the argument `output`."""
+    """For a command that makes one search: add the options of `Output`, and pass them as the
+    argument `output`.
+    """
 
     @wraps(command)
     def with_output(**options: Any) -> int:
@@ -384,7 +422,8 @@ def build(
     missing = [name for name in cls.scope_names() if name not in scope.sizes]
     if missing:
         raise ScopeError(
-            f"scope: {cls.ir.name} has no default size for {', '.join(missing)}; give {' '.join(f'{scope_option(n)} 2' for n in missing)}"
+            f"scope: {cls.ir.name} has no default size for {', '.join(missing)}; "
+            f"give {' '.join(f'{scope_option(n)} 2' for n in missing)}"
         )
     voting = _scope_names(cls, ir.sorts_with_quorums(cls.ir))
     with_subsets = _scope_names(cls, ir.sorts_with_subsets(cls.ir))
@@ -426,12 +465,14 @@ def _quorum_system(
     if not equals:
         if len(voting) != 1:
             raise ScopeError(
-                f"--quorums {text}: {cls.ir.name} has quorums of {', '.join(voting)}; write --quorums SORT={text}"
+                f"--quorums {text}: {cls.ir.name} has quorums of {', '.join(voting)}; "
+                f"write --quorums SORT={text}"
             )
         name = voting[0]
     elif name not in voting:
         raise ScopeError(
-            f"--quorums {text}: {cls.ir.name} has no quorums of `{name}`, but of {', '.join(voting)}"
+            f"--quorums {text}: {cls.ir.name} has no quorums of `{name}`, "
+            f"but of {', '.join(voting)}"
         )
     try:
         found = _read_system(system)
@@ -464,7 +505,10 @@ def rebuild(origin: Origin) -> Protocol:
 
 
 def _found_from(folder: Path, origin: Origin) -> Origin:
-    """The origin of a trace in a folder. The path of its spec is relative to where the trace was made."""
+    """The origin of a trace in a folder.
+
+    The path of its spec is relative to where the trace was made.
+    """
     file, _, name = origin.spec.rpartition(":")
     if file.endswith(".py") and not Path(file).is_file():
         for place in (folder / file, folder / Path(file).name, folder.absolute().parent / file):
@@ -474,7 +518,10 @@ def _found_from(folder: Path, origin: Origin) -> Origin:
 
 
 def read_trace(path: str) -> tuple[Protocol, Trace]:
-    """The trace in a file, and its protocol. Raises IonianError with the file's name if it has no trace."""
+    """The trace in a file, and its protocol.
+
+    Raises IonianError with the file's name if it has no trace.
+    """
     text = read_text(Path(path))
     try:
         document = itf.parse(text)
@@ -488,7 +535,10 @@ def read_trace(path: str) -> tuple[Protocol, Trace]:
 
 
 def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace | None:
-    """The trace from which a search starts, checked again. Raises IonianError if it is not a trace of this protocol at this scope."""
+    """The trace from which a search starts, checked again.
+
+    Raises IonianError if it is not a trace of this protocol at this scope.
+    """
     if from_file is None:
         if at is not None:
             raise IonianError(
@@ -498,7 +548,8 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
     origin, (_, trace) = Origin.of(protocol), read_trace(from_file)
     if (trace.origin.spec, trace.origin.scope) != (origin.spec, origin.scope):
         raise IonianError(
-            f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, not of {origin.spec} at {origin.scope}"
+            f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, "
+            f"not of {origin.spec} at {origin.scope}"
         )
     chosen = trace.until(len(trace.steps) if at is None else at)
     wrong = first_wrong_step(protocol, chosen)

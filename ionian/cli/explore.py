@@ -44,7 +44,8 @@ host_option = click.option(
 def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int | None) -> int:
     """Explore a protocol in the browser, step by step.
 
-    You decide which node acts next and which message arrives. Each page says what is possible and what is not, and why. A link is a state.
+    You decide which node acts next and which message arrives. Each page says what is possible and
+    what is not, and why. A link is a state.
     """
     return _serve(protocol, host, port, "/", file)
 
@@ -79,7 +80,8 @@ def _serve(
     listening = server.listen(host, (port,) if port else (_PORT, 0))
     name = f"[{host}]" if ":" in host else host
     click.echo(
-        f"{file.name if file else protocol.ir.name} is at http://{name}:{listening.getsockname()[1]}{page} (Ctrl-C ends it)"
+        f"{file.name if file else protocol.ir.name} is at "
+        f"http://{name}:{listening.getsockname()[1]}{page} (Ctrl-C ends it)"
     )
     server.serve(server.application(site, host), listening)
     return 0

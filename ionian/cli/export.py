@@ -65,5 +65,6 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
         write_file(output / file, text)
     click.echo(f"Wrote {', '.join(str(output / file) for file in texts)}")
     click.echo(
-        f"To check {name} with TLC:\n  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
+        f"To check {name} with TLC:\n"
+        f"  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
     )

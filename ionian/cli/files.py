@@ -1,4 +1,6 @@
-"""Output files of commands: checked before the work begins, then written completely or not at all."""
+"""Output files of commands: checked before the work begins, then written completely or not
+at all.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +37,10 @@ def output_option(*names: str, help_text: str) -> Decorator:
 
 
 def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> Path | None:
-    """Callback of an option for an output file. Rejects a file that cannot be written, before the work begins."""
+    """Callback of an option for an output file.
+
+    Rejects a file that cannot be written, before the work begins.
+    """
     if value is None:
         return None
     try:
@@ -63,7 +68,10 @@ result_options = together(
 def write_counterexample(
     itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None
 ) -> None:
-    """Write a trace as ITF and as a page, if these files were requested. If there is no trace, say that the files are unchanged."""
+    """Write a trace as ITF and as a page, if these files were requested.
+
+    If there is no trace, say that the files are unchanged.
+    """
     for path in (itf_file, html_file):
         if path is not None and trace is None:
             click.echo(f"no counterexample: {path} is not written", err=True)

@@ -73,10 +73,11 @@ def induct(
 ) -> int:
     """Test whether any step can break the invariants.
 
-    Invariants are inductive if every step from a state that satisfies all of them leads to another such state. Then they hold in
-    every reachable state of this scope.
+    Invariants are inductive if every step from a state that satisfies all of them leads to another
+    such state. Then they hold in every reachable state of this scope.
 
-    If they are not, Z3 shows a step: a counterexample to induction. It is a violation only if its first state is reachable, which `induct` tests.
+    If they are not, Z3 shows a step: a counterexample to induction. It is a violation only if its
+    first state is reachable, which `induct` tests.
 
     Exit status: 0 inductive, 1 violated, 2 usage or spec error, 3 not inductive or stopped early.
     """

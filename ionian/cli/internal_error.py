@@ -1,4 +1,6 @@
-"""Reports a bug of Ionian: one message, the traceback in a file, and a status that no verdict has."""
+"""Reports a bug of Ionian: one message, the traceback in a file, and a status that no
+verdict has.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""`ionian latency`: how long writes and reads take on a simulated cluster, and for how long no write succeeds when its leader crashes."""
+"""`ionian latency`: how long writes and reads take on a simulated cluster, and for how long no
+write succeeds when its leader crashes.
+"""
 
 from __future__ import annotations
 
@@ -118,9 +120,11 @@ def latency(
 ) -> int:
     """Simulate how long writes and reads take across regions.
 
-    Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and times how long no write succeeds.
+    Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and
+    times how long no write succeeds.
 
-    The round trips are assumed, and nodes need no processing time. docs/simulate-a-cluster.md has the method.
+    The round trips are assumed, and nodes need no processing time. docs/simulate-a-cluster.md has
+    the method.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER

@@ -49,7 +49,10 @@ _LEAST_FOR_LOCATING = 2.0
 @click.option(
     "--first-values",
     type=click.Choice(["unknown", "empty"]),
-    help="What keys held before the history: any value, or no data. Default: unknown for the format ionian, empty for the formats of tests.",
+    help=(
+        "What keys held before the history: any value, or no data. Default: "
+        "unknown for the format ionian, empty for the formats of tests."
+    ),
 )
 @click.option(
     "--key",
@@ -76,16 +79,17 @@ def linearize(
 ) -> int:
     """Check recorded client histories for linearizability.
 
-    A history lists the operations of clients: when each started and ended, and what it returned. It is linearizable if the
-    clients could have seen the same with a single copy of the data. If not, the first response that does not fit is shown.
-    Files may be compressed (.gz), and `-` is standard input.
-    An invalid file is reported and skipped.
+    A history lists the operations of clients: when each started and ended, and what it returned. It
+    is linearizable if the clients could have seen the same with a single copy of the data. If not,
+    the first response that does not fit is shown. Files may be compressed (.gz), and `-` is
+    standard input. An invalid file is reported and skipped.
 
     \b
     ionian run raft --history history.ndjson
     ionian linearize history.ndjson --model register --format ionian
 
-    Exit status: 0 all files are linearizable, 1 one is not, 2 usage error or invalid file, 3 undecided.
+    Exit status: 0 all files are linearizable, 1 one is not, 2 usage error or invalid file, 3
+    undecided.
     """  # noqa: D301  # \b is for click
     model, out, err = MODELS[model_name], console(), console(stderr=True)
     existing_data = None if first_values is None else first_values == "unknown"

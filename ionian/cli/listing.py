@@ -10,7 +10,7 @@ from ionian.report.check import console, put
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.specs import GROUPS, find_protocol
 from model_check.behaviour.trace import scope_option, spec_reference, switch_option
-from model_check.behaviour.wording import first_line
+from model_check.behaviour.wording import summary_of
 from proofs import SHIPPED as PROVED
 from spec.language import Protocol, Scope
 from spec.language.errors import short_path
@@ -51,7 +51,8 @@ def _show_all(out: Console) -> None:
             sizes = _sizes_in_use(find_protocol(name))
             out.print(
                 Text(
-                    f"  {name:<15} {what:<26} {' '.join(f'{sort}={size}' for sort, size in sizes.items())}"
+                    f"  {name:<15} {what:<26} "
+                    f"{' '.join(f'{sort}={size}' for sort, size in sizes.items())}"
                 ),
                 soft_wrap=True,
             )
@@ -69,10 +70,12 @@ def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:
 
 
 def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
-    """Print a whole spec: each step and property with its sentence, the rules, and the next commands."""
+    """Print a whole spec: each step and property with its sentence, the rules, and the next
+    commands.
+    """
     found = protocol.ir
     _heading(out, f"{name}  ({short_path(found.place.file)}:{found.place.line})")
-    put(out, first_line(found.doc), 2)
+    put(out, summary_of(found.doc), 2)
     _section(
         out, "Actions: the steps that the system can take", {a.name: a.doc for a in found.actions}
     )
@@ -127,4 +130,4 @@ def _section(out: Console, title: str, entries: dict[str, str]) -> None:
     out.print()
     _heading(out, title)
     for name, doc in entries.items():
-        put(out, f"{name}: {first_line(doc)}" if doc else name, 2)
+        put(out, f"{name}: {summary_of(doc)}" if doc else name, 2)

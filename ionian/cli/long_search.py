@@ -48,7 +48,9 @@ def save_of(save: Path | None, resume: Path | None) -> Save | None:
 
 
 def former_defaults(resume: Path | None) -> dict[str, object]:
-    """The scope and the reductions of a folder from an earlier release, whose defaults may have been others."""
+    """The scope and the reductions of a folder from an earlier release, whose defaults may have
+    been others.
+    """
     if resume is None:
         return {}
     from model_check.explore.native.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
@@ -59,7 +61,10 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
 
 
 def going_on(saved: Save) -> str:
-    """The command that goes on with this search. If it ended before it had written anything, that is the same command."""
+    """The command that goes on with this search.
+
+    If it ended before it had written anything, that is the same command.
+    """
     context = click.get_current_context()
     words = [
         word

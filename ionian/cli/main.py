@@ -1,4 +1,7 @@
-"""The command `ionian`: the group of all commands. Here, errors become messages and exit statuses."""
+"""The command `ionian`: the group of all commands.
+
+Here, errors become messages and exit statuses.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +53,9 @@ COMMANDS = {
     },
     "Service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
 }
-"""The commands, grouped by what they work on. Each has its module in this folder, and its name there."""
+"""The commands, grouped by what they work on. Each has its module in this folder, and its name
+there.
+"""
 _PLACES = {
     name: place
     for commands in COMMANDS.values()
@@ -60,7 +65,11 @@ _PLACES = {
 
 
 class Commands(click.Group):
-    """The group of commands. A command's module is imported only when it is used, so commands start fast and Ctrl-C works while they do."""
+    """The group of commands.
+
+    A command's module is imported only when it is used, so commands start fast and Ctrl-C works
+    while they do.
+    """
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """The names of the commands."""
@@ -69,10 +78,14 @@ class Commands(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """The command that the arguments begin with. For an unknown name, the error suggests a similar one."""
+        """The command that the arguments begin with.
+
+        For an unknown name, the error suggests a similar one.
+        """
         if args[0] not in (*_PLACES, "graph"):
             ctx.fail(
-                f"no such command: {args[0]}{did_you_mean(args[0], [*_PLACES, 'trace validate', 'trace merge'])}"
+                "no such command: "
+                f"{args[0]}{did_you_mean(args[0], [*_PLACES, 'trace validate', 'trace merge'])}"
             )
         if not set(ctx.help_option_names) & set(args):
             check_sources()
@@ -111,7 +124,10 @@ def _summary(place: str) -> str:
 
 
 def _hyphenated(name: str) -> str:
-    """The name with hyphens. Users may also write names of protocols and options with underscores, like the Python modules."""
+    """The name with hyphens.
+
+    Users may also write names of protocols and options with underscores, like the Python modules.
+    """
     return name.replace("_", "-")
 
 
@@ -164,7 +180,8 @@ def run(arguments: Sequence[str] | None = None) -> int:
         # At a closed pipe, click and rich exit with status 1, which would mean "violated".
         if isinstance(error, SystemExit) and not isinstance(error.__context__, BrokenPipeError):
             raise
-        # The reader (`| head`) has closed the pipe. Discard the rest of the output, also when Python exits.
+        # The reader (`| head`) has closed the pipe. Discard the rest of the output, also when
+        # Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return INCONCLUSIVE
     except Exception as error:
@@ -201,7 +218,10 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
 
 
 def _error(message: str) -> int:
-    """Print an error, and return its exit status. A terminal would break a long line within a word, so it is wrapped before."""
+    """Print an error, and return its exit status.
+
+    A terminal would break a long line within a word, so it is wrapped before.
+    """
     from ionian.report.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
 
     lines = f"error: {visible(message)}".split("\n")

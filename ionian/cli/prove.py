@@ -37,7 +37,10 @@ _ALL_LEMMAS = "*"
 
 
 class ProveCommand(click.Command):
-    """The command for a spec. With `impl` in place of the spec, `ionian prove impl` runs instead."""
+    """The command for a spec.
+
+    With `impl` in place of the spec, `ionian prove impl` runs instead.
+    """
 
     def make_context(
         self,
@@ -78,7 +81,10 @@ class ProveCommand(click.Command):
     "actions",
     multiple=True,
     metavar="NAME",
-    help="Check only the steps of this action (may be repeated). `init` stands for the initial states, `implied` for what follows from the lemmas.",
+    help=(
+        "Check only the steps of this action (may be repeated). "
+        "`init` stands for the initial states, `implied` for what follows from the lemmas."
+    ),
 )
 @click.option(
     "--without",
@@ -123,7 +129,10 @@ class ProveCommand(click.Command):
 @click.option(
     "--candidates",
     metavar="FILE",
-    help="With --suggest: also try the lemmas of path/to/file.py:ClassName, a class that extends SPEC's.",
+    help=(
+        "With --suggest: also try the lemmas of path/to/file.py:ClassName, "
+        "a class that extends SPEC's."
+    ),
 )
 @click.option(
     "--max-time",
@@ -155,15 +164,19 @@ def prove(
 ) -> int:
     """Prove a spec for clusters of any size.
 
-    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the
-    initial states satisfy every lemma, and that every action preserves every lemma. Each such pair of an action and a lemma is an obligation.
+    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or
+    path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
+    every lemma, and that every action preserves every lemma. Each such pair of an action and a
+    lemma is an obligation.
 
-    Where an obligation stays open, the report shows a step of a small cluster that breaks the lemma. The state before that step may be
-    unreachable, so an open obligation is not a violation. Before PROVED, CPython searches small scopes for a violation.
+    Where an obligation stays open, the report shows a step of a small cluster that breaks the
+    lemma. The state before that step may be unreachable, so an open obligation is not a violation.
+    Before PROVED, CPython searches small scopes for a violation.
 
     To prove the code in impl/, see `ionian prove impl --help`.
 
-    Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only for some actions (--action).
+    Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only
+    for some actions (--action).
     """
     if candidates is not None and not suggesting:
         raise click.UsageError("--candidates needs --suggest")
@@ -196,7 +209,8 @@ def prove(
         }
         if given := [name for name, value in narrower.items() if value]:
             raise click.UsageError(
-                f"--suggest looks at the whole proof, with all rules, and only prints its result; leave out {' and '.join(given)}"
+                "--suggest looks at the whole proof, with all rules, and only prints its result; "
+                f"leave out {' and '.join(given)}"
             )
         return suggest_lemmas(spec, candidates, Limits(timeout, seed, max_memory), max_time, stats)
     load = functools.partial(find_proof, spec)

@@ -1,4 +1,7 @@
-"""`ionian refine SPEC ABSTRACT`: check that a spec refines a simpler one. `ionian refine impl NAME` is in `refine_impl.py`."""
+"""`ionian refine SPEC ABSTRACT`: check that a spec refines a simpler one.
+
+`ionian refine impl NAME` is in `refine_impl.py`.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,10 @@ from spec.language import Protocol
 
 
 class RefineCommand(SpecCommand):
-    """The command for two specs. With `impl` in place of the first one, `ionian refine impl` runs instead."""
+    """The command for two specs.
+
+    With `impl` in place of the first one, `ionian refine impl` runs instead.
+    """
 
     def make_context(
         self,
@@ -33,7 +39,11 @@ class RefineCommand(SpecCommand):
         return super().make_context(info_name, args, parent, **extra)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Parse as usual. If ABSTRACT is missing, the error says what to write, also if SPEC is the name of an implementation."""
+        """Parse as usual.
+
+        If ABSTRACT is missing, the error says what to write, also if SPEC is the name of an
+        implementation.
+        """
         spec = self._reference(ctx, args) or ""
         try:
             return super().parse_args(ctx, args)
@@ -74,8 +84,9 @@ def refine(
 ) -> int:
     """Check that a protocol behaves like a simpler one.
 
-    SPEC says what its state means in ABSTRACT: its refinement mapping. Every step of SPEC must be a step of ABSTRACT, or a stutter, which
-    changes nothing there. Try: `ionian refine paxos voting`, `ionian refine raft replicated-log`.
+    SPEC says what its state means in ABSTRACT: its refinement mapping. Every step of SPEC must be a
+    step of ABSTRACT, or a stutter, which changes nothing there. Try: `ionian refine paxos voting`,
+    `ionian refine raft replicated-log`.
 
     To check an implementation against its spec, see `ionian refine impl --help`.
     """

@@ -1,4 +1,6 @@
-"""`ionian refine impl NAME`: check an implementation against its spec, event by event, in many seeded runs."""
+"""`ionian refine impl NAME`: check an implementation against its spec, event by event, in many
+seeded runs.
+"""
 
 from __future__ import annotations
 
@@ -103,22 +105,24 @@ def refine_impl(
 ) -> int:
     """Test that an implementation follows its spec.
 
-    NAME is raft, paxos or multi-paxos: the code in impl/ that is checked. For a Raft of your own in Python, name the
-    function that makes a node: my_package.raft:make_node (docs/check-a-refactor.md).
+    NAME is raft, paxos or multi-paxos: the code in impl/ that is checked. For a Raft of your own in
+    Python, name the function that makes a node: my_package.raft:make_node
+    (docs/check-a-refactor.md).
 
-    In the runs, messages are lost, delayed and duplicated, and nodes crash, also in the middle of a disk write. After each event, the
-    state of the nodes must follow from steps of the spec. At the end, the cluster must serve its clients again. The first run that
-    fails is shortened and shown.
+    In the runs, messages are lost, delayed and duplicated, and nodes crash, also in the middle of a
+    disk write. After each event, the state of the nodes must follow from steps of the spec. At the
+    end, the cluster must serve its clients again. The first run that fails is shortened and shown.
 
-    With --against, the old code gets the same events. The report shows the first output that differs, the proof, and the changed
-    lines that nothing has reached.
+    With --against, the old code gets the same events. The report shows the first output that
+    differs, the proof, and the changed lines that nothing has reached.
 
     \b
     ionian refine impl raft --against HEAD           checks your uncommitted change
     ionian refine impl raft                          takes a few minutes
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
-    Exit status: 0 conforms, 1 diverges, refuted or differs, 2 usage error, 3 interrupted or inconclusive.
+    Exit status: 0 conforms, 1 diverges, refuted or differs, 2 usage error, 3 interrupted or
+    inconclusive.
     """  # noqa: D301  # \b is for click
     _check_options(against, same, seeds, seed)
     _collect_garbage_rarely()
@@ -152,7 +156,8 @@ def _check_options(against: str | None, same: bool, seeds: int, seed: int | None
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
         raise click.UsageError(
-            f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; give only one of them",
+            f"--seed {seed} uses one seed, --seeds {seeds} uses {number(seeds)}; "
+            "give only one of them",
             context,
         )
     if same and against is None:
@@ -170,7 +175,8 @@ def _collect_garbage_rarely() -> None:
 def _progress(seeds: int, now: Campaign) -> Text:
     rate = now.events / now.seconds if now.seconds else 0
     return Text(
-        f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  {number(now.events)} events checked  {number(round(rate))} events/s"
+        f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  "
+        f"{number(now.events)} events checked  {number(round(rate))} events/s"
     )
 
 
@@ -184,7 +190,8 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     elif campaign.objection:
         put(
             out,
-            f"{runs} match the spec. But the nodes must also serve clients, and that could not be checked in all.",
+            f"{runs} match the spec. But the nodes must also serve clients, and that could not be "
+            "checked in all.",
             0,
         )
         out.print(verdict_line(campaign.verdict, campaign.objection))
@@ -196,7 +203,8 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     put(
         out,
-        f"covered: {campaign.subject.place} against {campaign.spec_file}, {counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
+        f"covered: {campaign.subject.place} against {campaign.spec_file}, "
+        f"{counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
         0,
     )
     sizes = [
@@ -246,7 +254,8 @@ def _print_counts(out: Console, campaign: Campaign) -> None:
     )
     put(
         out,
-        f"{counted(campaign.events, 'event')} of the implementation, {counted(campaign.steps, 'step')} of the spec{rate}",
+        f"{counted(campaign.events, 'event')} of the implementation, "
+        f"{counted(campaign.steps, 'step')} of the spec{rate}",
         0,
     )
     if held := campaign.covered[HELD]:
@@ -259,7 +268,8 @@ def _print_counts(out: Console, campaign: Campaign) -> None:
         if counts:
             put(
                 out,
-                f"{head}: {', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}",
+                f"{head}: "
+                f"{', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}",
                 0,
             )
 
@@ -303,11 +313,14 @@ def _fault(campaign: Campaign) -> str:
 
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:
-    """Write the run up to the divergence as a trace and as a page, if these files were requested."""
+    """Write the run up to the divergence as a trace and as a page, if these files
+    were requested.
+    """
     for file, write in ((itf_file, Recording.to_itf), (html_file, write_recording)):
         if file is not None and (campaign.failure is None or not campaign.failure.play.moves):
             click.echo(
-                f"no {'divergence' if campaign.failure is None else 'recorded run'}: {file} is not written",
+                f"no {'divergence' if campaign.failure is None else 'recorded run'}: "
+                f"{file} is not written",
                 err=True,
             )
         elif file is not None and campaign.failure is not None:

@@ -25,10 +25,11 @@ from spec.language import Protocol
 def replay(file: str, full: bool, html_file: Path | None) -> int:
     """Check a saved counterexample step by step, and show it.
 
-    FILE is a counterexample that `--itf` has written. For a trace of a Raft, use `ionian trace validate`.
+    FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
+    `ionian trace validate`.
 
-    Exit status: 0 the spec allows each step, and the end violates the property that the file names; 1 a step is not allowed, or the
-    property is not violated; 2 usage error.
+    Exit status: 0 the spec allows each step, and the end violates the property that the file names;
+    1 a step is not allowed, or the property is not violated; 2 usage error.
     """
     protocol, trace = read_trace(file)
     wrong = first_wrong_step(protocol, trace)
@@ -51,7 +52,8 @@ def replay(file: str, full: bool, html_file: Path | None) -> int:
     write_counterexample(None, html_file, protocol, trace)
     out.print(
         Text(
-            f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, each checked again",
+            f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, "
+            "each checked again",
             style="green",
         )
     )
@@ -59,7 +61,10 @@ def replay(file: str, full: bool, html_file: Path | None) -> int:
 
 
 def _shown(out: Console, protocol: Protocol, trace: Trace) -> bool:
-    """Print why the end of a trace violates its property or refinement mapping. Returns False, and prints nothing, if it does not."""
+    """Print why the end of a trace violates its property or refinement mapping.
+
+    Returns False, and prints nothing, if it does not.
+    """
     mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
     if mapping is not None:
         images = refused_images(protocol, mapping.name, trace)

@@ -1,4 +1,6 @@
-"""`ionian run PROTOCOL`: simulate clusters under faults, and check that their clients' histories are linearizable."""
+"""`ionian run PROTOCOL`: simulate clusters under faults, and check that their clients' histories
+are linearizable.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +55,9 @@ from model_check.histories import MODELS, History, Operation, Result, check_hist
 _FAULTS = 4
 """The number of faults shown with a violation."""
 _PATIENCE = 10
-"""Seconds of simulated time, or 1,000 ticks, after which clients must have been served. A correct cluster needs at most a fifth."""
+"""Seconds of simulated time, or 1,000 ticks, after which clients must have been served. A correct
+cluster needs at most a fifth.
+"""
 _MORE = 10
 """The next command suggests this many times the number of runs."""
 _MEMBERS = "members"
@@ -74,7 +78,8 @@ class Run(Judged):
         faults: The injected faults.
         result: The verdict on the clients' history; None if a node raised an error.
         error: That error.
-        unserved_from: The time from which on the cluster has not served its clients, if it is stuck.
+        unserved_from: The time from which on the cluster has not served its clients, if it is
+            stuck.
         change_completed: False if it serves them, but is stuck in a change of members.
     """
 
@@ -231,7 +236,10 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     "--real",
     is_flag=True,
     is_eager=True,
-    help=f"Run real processes on loopback, in real time (raft only). Its faults: {', '.join(real_run.KINDS)}.",
+    help=(
+        "Run real processes on loopback, in real time (raft only). Its faults: "
+        f"{', '.join(real_run.KINDS)}."
+    ),
 )
 @click.option(
     "--virtual",
@@ -276,10 +284,11 @@ def run_cluster(
 ) -> int:
     """Run the code in a simulated cluster, under faults.
 
-    PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write while nodes crash, messages get
-    lost, disks are slow, clocks drift and Raft's members change.
-    Then two things are checked. Could the clients have seen the same with a single copy of the data?
-    And does the cluster serve them when the faults have ended, also while a minority of the nodes stays down?
+    PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write
+    while nodes crash, messages get lost, disks are slow, clocks drift and Raft's members change.
+    Then two things are checked. Could the clients have seen the same with a single copy of the
+    data? And does the cluster serve them when the faults have ended, also while a minority of the
+    nodes stays down?
 
     \b
     ionian run raft --runs 100                    stops at the first failure
@@ -287,8 +296,8 @@ def run_cluster(
     ionian run raft --real                        kills real processes
     ionian run raft --virtual --runs 100          simulates whole replicas
 
-    Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not served; 2 usage error;
-    3 interrupted, or no client got a response.
+    Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not
+    served; 2 usage error; 3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
     kills = asked.pop("kills", None) or 0
     if asked.pop("virtual", False):
@@ -419,7 +428,9 @@ def _run(
     leases: bool | None,
     drift: int | None,
 ) -> Run:
-    """Simulate the run of a seed with its faults, let the cluster serve clients after them, and check the clients' history."""
+    """Simulate the run of a seed with its faults, let the cluster serve clients after them, and
+    check the clients' history.
+    """
     cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
     if protocol == "raft":
         cluster = _raft_cluster(cluster, seed, faults, leases, drift)
@@ -484,7 +495,8 @@ def _history(simulation: Simulation) -> History:
         for line, o in enumerate(simulation.history, 1)
     ]
     return History(
-        f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, seed {simulation.seed}",
+        f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, "
+        f"seed {simulation.seed}",
         operations,
     )
 
@@ -505,7 +517,10 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
     if done[-1].status == 1:
         return f"{' '.join(again)} --seed {last} --full (the run again, with all faults)"
     if done[-1].status:
-        return f"{' '.join(again)} --seed {last} --runs {context.params['runs'] - len(done) + 1} (the rest)"
+        return (
+            f"{' '.join(again)} --seed {last} --runs {context.params['runs'] - len(done) + 1} (the "
+            "rest)"
+        )
     if trace_file is not None:
         return f"ionian trace validate {trace_file} (checks its nodes)"
     if history_file is not None:
@@ -514,7 +529,10 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
 
 
 def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> None:
-    """Print the verdict, what it covers and what it does not, and the next command. For a run that fails, print the findings first."""
+    """Print the verdict, what it covers and what it does not, and the next command.
+
+    For a run that fails, print the findings first.
+    """
     last = done[-1]
     if (
         last.status == EXIT_STATUS["undecided"]
@@ -562,7 +580,10 @@ def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> 
 def _operations(runs: Sequence[Run]) -> str:
     """How many operations the clients of some runs started, and how these ended."""
     outcomes = sum((run.outcomes for run in runs), Counter[str]())
-    return f"{counted(outcomes.total(), 'client operation')}: {', '.join(f'{number(outcomes[name])} {name}' for name in _OUTCOMES.values())}"
+    return (
+        f"{counted(outcomes.total(), 'client operation')}: "
+        f"{', '.join(f'{number(outcomes[name])} {name}' for name in _OUTCOMES.values())}"
+    )
 
 
 def _print_finding(out: Console, run: Run, full: bool) -> None:
@@ -585,7 +606,8 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         more = len(simulation.refused) - 1
         put(
             out,
-            f"A node sent a message that no correct node sends{f'; {number(more)} more followed' if more else ''}:",
+            "A node sent a message that no correct node "
+            f"sends{f'; {number(more)} more followed' if more else ''}:",
             0,
         )
         put(out, f"{capitalized(name_nodes(simulation.refused[0]))}.", 0, style="bold")
@@ -612,14 +634,17 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         if drift is not None and drift > allowed:
             put(
                 out,
-                f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} (max_drift).",
+                f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} "
+                "(max_drift).",
                 0,
             )
         print_result(out, run.result)
 
 
 def _print_stuck(out: Console, simulation: Simulation, start: int) -> None:
-    """Print the state of a cluster that does not serve its clients, and what they have waited for since a time."""
+    """Print the state of a cluster that does not serve its clients, and what they have waited for
+    since a time.
+    """
     put(out, "The nodes at the end:", 0)
     for n, host in simulation.hosts.items():
         for line in describe_node(n, host):

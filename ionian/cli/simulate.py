@@ -45,8 +45,9 @@ def simulate(
 ) -> int:
     """Check random runs of a spec, also of large clusters.
 
-    Every property of SPEC is checked at every step. If no violation is found, there may still be one in a run that was not tried.
-    The walks prefer rare actions and rare values. The verdict names the actions and witnesses that they did not reach.
+    Every property of SPEC is checked at every step. If no violation is found, there may still be
+    one in a run that was not tried. The walks prefer rare actions and rare values. The verdict
+    names the actions and witnesses that they did not reach.
     """
     with live_progress(console(stderr=True)) as progress:
         result = run_simulation(

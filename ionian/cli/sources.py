@@ -1,4 +1,6 @@
-"""Makes sure that a command checks the specs and implementations of the present checkout, not an installed copy of them."""
+"""Makes sure that a command checks the specs and implementations of the present checkout, not an
+installed copy of them.
+"""
 
 from __future__ import annotations
 
@@ -9,26 +11,37 @@ from pathlib import Path
 from spec.language import IonianError
 
 _MARKS = {"spec": "language", "impl": "raft"}
-"""The packages that users edit. Each has a folder that distinguishes it from other packages of the same name."""
+"""The packages that users edit. Each has a folder that distinguishes it from other packages of the
+same name.
+"""
 _WITHOUT_SPEC = ("linearize", "serve", "inspect")
 _ONLY_SHOWING = ("list", "explore", "play", "export")
 
 
 def check_sources() -> None:
-    """Raise IonianError if the current folder is in another checkout. The user would expect its files to be checked, and they would not be."""
+    """Raise IonianError if the current folder is in another checkout.
+
+    The user would expect its files to be checked, and they would not be.
+    """
     here = Path.cwd()
     checked = {package: _installed(package) for package in _MARKS}
     for folder in (here, *here.parents):
         for package in _copies(folder):
             if not (folder / package).samefile(checked[package]):
                 raise IonianError(
-                    f"this `ionian` checks the files in {checked[package].parent}, not the {package}/ of {folder};"
-                    f" install the latter with `pip install -e {'.' if folder == here else folder}`, or run `python -m ionian` there"
+                    f"this `ionian` checks the files in {checked[package].parent}, "
+                    f"not the {package}/ of {folder};"
+                    " install the latter with "
+                    f"`pip install -e {'.' if folder == here else folder}`, "
+                    "or run `python -m ionian` there"
                 )
 
 
 def elsewhere(command: Sequence[str]) -> str:
-    """The folder that a command has checked, such as `spec/ in FOLDER`. Empty for the current folder, and for a spec that is named by its path."""
+    """The folder that a command has checked, such as `spec/ in FOLDER`.
+
+    Empty for the current folder, and for a spec that is named by its path.
+    """
     # Histories and servers need no spec, and a command that shows a spec checks nothing.
     own = not command or command[0] in _WITHOUT_SPEC
     own = own or command[0] in _ONLY_SHOWING or any(word.startswith("--why") for word in command)

@@ -16,7 +16,8 @@ def refuse_beside_thorough() -> None:
     """Raise UsageError for options that choose one scope, or that bound the search."""
     if given := _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
         raise click.UsageError(
-            f"--thorough explores each scope of the spec's ladder to its end; leave out {' and '.join(given)}, or --thorough"
+            "--thorough explores each scope of the spec's ladder to its end; "
+            f"leave out {' and '.join(given)}, or --thorough"
         )
 
 

@@ -59,8 +59,8 @@ def validate(
 ) -> int:
     """Check whether each FILE shows a valid run of Raft. `-` is standard input.
 
-    For an invalid trace, the report shows the first invalid line, what the node did wrong, and the rule of Raft that it
-    broke. Files may be compressed (.gz). docs/traces.md describes the format.
+    For an invalid trace, the report shows the first invalid line, what the node did wrong, and the
+    rule of Raft that it broke. Files may be compressed (.gz). docs/traces.md describes the format.
 
     \b
     Exit status:
@@ -104,8 +104,8 @@ def validate(
 def merge(*, files: tuple[Path, ...]) -> int:
     """Merge the FILEs of several nodes into one trace, and print it.
 
-    Lines of a FILE keep their order, and a message is received after it was sent, so no clock is needed. If the log of a node
-    was split, name its FILEs in their order.
+    Lines of a FILE keep their order, and a message is received after it was sent, so no clock is
+    needed. If the log of a node was split, name its FILEs in their order.
 
     \b
     ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -

@@ -1,6 +1,7 @@
 """`--watch`: runs a command again whenever its spec is saved.
 
-Each run is a process of its own, so no class or module of an earlier text survives. A save ends a run that is still busy.
+Each run is a process of its own, so no class or module of an earlier text survives. A save ends a
+run that is still busy.
 """
 
 from __future__ import annotations
@@ -25,7 +26,10 @@ _PAUSE = 0.1
 
 
 class WatchableCommand(SpecCommand):
-    """A command with `--watch`. It acts on the option before it reads SPEC, because the spec may have errors."""
+    """A command with `--watch`.
+
+    It acts on the option before it reads SPEC, because the spec may have errors.
+    """
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Watch if the arguments say so; else parse them as usual."""
@@ -42,7 +46,10 @@ class WatchableCommand(SpecCommand):
 
 
 def watch(file: Path, arguments: list[str]) -> int:
-    """Run `ionian` now and after each change, until Ctrl-C. Returns the exit status of the last run."""
+    """Run `ionian` now and after each change, until Ctrl-C.
+
+    Returns the exit status of the last run.
+    """
     status = EXIT_STATUS["inconclusive"]
     with suppress(KeyboardInterrupt):
         while True:
@@ -52,7 +59,8 @@ def watch(file: Path, arguments: list[str]) -> int:
                 with suppress(OSError):
                     Path(importlib.util.cache_from_source(str(path))).unlink()
             click.secho(f"--- {time.strftime('%H:%M:%S')} ---", dim=True, err=True)
-            # With -P, the run imports the same Ionian as the installed command, whatever lies in the present folder.
+            # With -P, the run imports the same Ionian as the installed command, whatever lies in
+            # the present folder.
             with subprocess.Popen(
                 [
                     sys.executable,
@@ -67,7 +75,8 @@ def watch(file: Path, arguments: list[str]) -> int:
                         if run.returncode is None and (ended := run.poll()) is not None:
                             status = ended
                             click.secho(
-                                f"watching {', '.join(short_path(str(path)) for path in texts)}; Ctrl-C stops\n",
+                                f"watching {', '.join(short_path(str(path)) for path in texts)}; "
+                                "Ctrl-C stops\n",
                                 dim=True,
                                 err=True,
                             )
@@ -88,7 +97,9 @@ def _settled(file: Path) -> dict[Path, str]:
 
 
 def _texts(file: Path) -> dict[Path, str]:
-    """The text of a spec, and of all that it imports from its folder and from the two folders above. The files need not be valid Python."""
+    """The text of a spec, and of all that it imports from its folder and from the two folders
+    above. The files need not be valid Python.
+    """
     found: dict[Path, str] = {}
     waiting = [file]
     while waiting:

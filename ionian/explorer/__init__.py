@@ -1,13 +1,18 @@
-"""Ionian Explorer: a protocol in the browser. The reader decides which node acts next and which message arrives.
+"""Ionian Explorer: a protocol in the browser.
 
-Every page is a GET, and its address names all of it: the scope, the removed rules, and the steps so far (`address.py`). So a link is
-a state, the browser's own buttons go back and forward, and the server only keeps what it computed last. Recorded runs and histories are too
-large for an address: the server keeps the files that were opened, and an address names one by its digest.
+The reader decides which node acts next and which message arrives.
 
-The server is for one reader on one machine. It takes the protocol from the command line, never from an address, and refuses requests
-of other sites (`guard.py`). All requests run in one thread, because CPython evaluates specs in one context.
+Every page is a GET, and its address names all of it: the scope, the removed rules, and the steps so
+far (`address.py`). So a link is a state, the browser's own buttons go back and forward, and the
+server only keeps what it computed last. Recorded runs and histories are too large for an address:
+the server keeps the files that were opened, and an address names one by its digest.
 
-The pages work without a script. The one that they have adds keys, updates a search, and shows a step without loading the page anew.
+The server is for one reader on one machine. It takes the protocol from the command line, never from
+an address, and refuses requests of other sites (`guard.py`). All requests run in one thread,
+because CPython evaluates specs in one context.
+
+The pages work without a script. The one that they have adds keys, updates a search, and shows a
+step without loading the page anew.
 
 Also in this folder:
 

@@ -1,4 +1,7 @@
-"""The address of a page: scope, removed rules and steps. `?node=3&term=2&path=a0b1&at=1` is a state."""
+"""The address of a page: scope, removed rules and steps.
+
+`?node=3&term=2&path=a0b1&at=1` is a state.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,16 @@ from spec.language import IonianError, Protocol, Scope
 MOST_STEPS = 2000
 """The longest path that an address may have."""
 _LARGEST = 9
-"""The largest size that an address may give to a sort, unless the command line gives a larger one."""
+"""The largest size that an address may give to a sort, unless the command line gives a
+larger one.
+"""
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""
 
 Move = tuple[int, int]
-"""A step: the position of its action among the protocol's actions, then the position of its arguments among `Protocol.choices`."""
+"""A step: the position of its action among the protocol's actions, then the position of its
+arguments among `Protocol.choices`.
+"""
 
 
 @dataclass(frozen=True)
@@ -30,7 +37,8 @@ class Address:
         without: The removed rules.
         start: The number of the initial state.
         path: The steps.
-        at: The number of the step after which the page shows the state. Later steps can be taken again.
+        at: The number of the step after which the page shows the state. Later steps can be taken
+            again.
         recorded: The number of steps of a recorded run that come before the path.
         loop: For an endless run, the number of the step after which the path repeats.
     """
@@ -90,7 +98,10 @@ class Address:
 
 
 def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str]) -> Address:
-    """The address in the fields of a query. Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field."""
+    """The address in the fields of a query.
+
+    Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field.
+    """
     switches = {name: 0 for name, _ in usual.ir.switches}
     steps = read_steps(fields, 0, {*usual.scope.sizes, *switches, "without", "start", "loop"})
     least = usual.scope_names() | switches
@@ -111,12 +122,16 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
 
 
 def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str] = ()) -> Address:
-    """The steps in the fields of a query, after at most so many recorded ones. `others` are further fields that it may have."""
+    """The steps in the fields of a query, after at most so many recorded ones.
+
+    `others` are further fields that it may have.
+    """
     known = {"recorded", "path", "at", *others}
     unknown = [name for name in fields if name not in known]
     if unknown:
         raise IonianError(
-            f"the address has an unknown field `{unknown[0][:40]}`; it may have {', '.join(sorted(known))}"
+            f"the address has an unknown field `{unknown[0][:40]}`; "
+            f"it may have {', '.join(sorted(known))}"
         )
     found = Address(
         (),

@@ -1,4 +1,7 @@
-"""The behaviours that addresses name. The latest steps are kept, so that one more step costs one step."""
+"""The behaviours that addresses name.
+
+The latest steps are kept, so that one more step costs one step.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,8 @@ class Behaviours:
         starts = protocol.initial_states()
         if address.start >= len(starts):
             raise IonianError(
-                f"`start` is {address.start}; {protocol.ir.name} has {len(starts)} initial states, counted from 0"
+                f"`start` is {address.start}; {protocol.ir.name} has {len(starts)} initial states, "
+                "counted from 0"
             )
         return Trace(Origin.of(protocol), starts[address.start])
 
@@ -48,7 +52,10 @@ class Behaviours:
         return diagram(self.protocol(whole), self.trace(whole))
 
     def trace(self, address: Address) -> Trace:
-        """All steps of an address, the later ones included. Raises IonianError if one is not possible."""
+        """All steps of an address, the later ones included.
+
+        Raises IonianError if one is not possible.
+        """
         return self._whole(address.go(address.length))
 
     def _replay(self, address: Address) -> Trace:
@@ -65,7 +72,9 @@ class Behaviours:
         return found
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
-        """The address of given steps, as far as they are possible under the scope and the rules of `root`."""
+        """The address of given steps, as far as they are possible under the scope and the rules of
+        `root`.
+        """
         protocol = self.protocol(root)
         starts = protocol.initial_states()
         state = initial if initial in starts else starts[0]
@@ -101,6 +110,7 @@ class Behaviours:
         after = outcome(protocol, state, choices[choice])
         if not isinstance(after, State):
             raise IonianError(
-                f"step {number} of the address, {choices[choice]}, is not possible under these rules"
+                f"step {number} of the address, {choices[choice]}, is not possible under "
+                "these rules"
             )
         return choices[choice], after

@@ -1,8 +1,11 @@
-"""A state as a picture of the cluster: what each node holds. The types of the variables say how each is drawn, so it fits every protocol.
+"""A state as a picture of the cluster: what each node holds.
 
-An enumeration is the node's badge. A sequence is a row of entries, coloured by their term (or what else is ordered in an entry), and the
-entries up to a position that the node keeps, such as its commit index, are marked. All else has its name and its value.
-A spec can add a drawing of its own: a function `draw(state)` in its file.
+The types of the variables say how each is drawn, so it fits every protocol.
+
+An enumeration is the node's badge. A sequence is a row of entries, coloured by their term (or what
+else is ordered in an entry), and the entries up to a position that the node keeps, such as its
+commit index, are marked. All else has its name and its value. A spec can add a drawing of its own:
+a function `draw(state)` in its file.
 """
 
 from __future__ import annotations
@@ -37,9 +40,12 @@ class Badge:
 
 @dataclass(frozen=True)
 class Fact:
-    """A variable's value. `hue` is the colour of a term, 0 for none; `empty` says that there is nothing to see.
+    """A variable's value.
 
-    A `passing` fact is a set that a node holds only for a while, such as the votes of a candidate. It is not shown while it is empty.
+    `hue` is the colour of a term, 0 for none; `empty` says that there is nothing to see.
+
+    A `passing` fact is a set that a node holds only for a while, such as the votes of a candidate.
+    It is not shown while it is empty.
     """
 
     label: str
@@ -62,7 +68,10 @@ class Entry:
 
 @dataclass(frozen=True)
 class Log:
-    """A sequence. `earlier` counts the entries before those that are shown, `marker` names what covers entries."""
+    """A sequence.
+
+    `earlier` counts the entries before those that are shown, `marker` names what covers entries.
+    """
 
     label: str
     entries: tuple[Entry, ...]
@@ -83,7 +92,9 @@ class Node:
 
 @dataclass(frozen=True)
 class Picture:
-    """A whole state: the nodes, what belongs to none of them, the messages, and the history variables."""
+    """A whole state: the nodes, what belongs to none of them, the messages, and the history
+    variables.
+    """
 
     nodes: tuple[Node, ...]
     shared: tuple[Fact, ...]
@@ -97,7 +108,10 @@ def draw_cluster(protocol: Protocol, lanes: Lanes, state: State) -> Picture:
 
 
 def own_drawing(protocol: Protocol, state: State) -> str:
-    """The HTML that the function `draw` beside the spec makes of a state. Empty if there is none; the error if it fails."""
+    """The HTML that the function `draw` beside the spec makes of a state.
+
+    Empty if there is none; the error if it fails.
+    """
     source = next((found for found in sources_of(type(protocol)) if "draw" in found.names), None)
     if source is None:
         return ""
@@ -175,7 +189,10 @@ class _Painter:
         return Node(show(element), tuple(badges), tuple(facts), tuple(logs))
 
     def _of_others(self, variable: ir.Variable, element: Any) -> Iterator[Fact]:
-        """A map with several keys: the entries of a node as one fact. Those that are empty or zero are left out."""
+        """A map with several keys: the entries of a node as one fact.
+
+        Those that are empty or zero are left out.
+        """
         found = {
             " ".join(map(show, key[1:])): brief(value)
             for key, value in self.state[variable.name].items()

@@ -1,4 +1,7 @@
-"""Files: counterexamples, traces of implementations, refinement runs and histories are opened. The run of a page is saved as ITF or HTML."""
+"""Files: counterexamples, traces of implementations, refinement runs and histories are opened.
+
+The run of a page is saved as ITF or HTML.
+"""
 
 from __future__ import annotations
 
@@ -34,19 +37,27 @@ from spec.paxos import Paxos
 
 LARGEST_FILE = 1 << 26
 """The most bytes of a file that is opened, after decompression."""
-TOO_LARGE = f"the file is larger than {LARGEST_FILE >> 20} MiB; for a longer trace, use: ionian trace validate FILE --html run.html"
+TOO_LARGE = (
+    f"the file is larger than {LARGEST_FILE >> 20} MiB; for a longer trace, use: "
+    "ionian trace validate FILE --html run.html"
+)
 _SECONDS_FOR_A_HISTORY = 60
 _MOST_SLOTS = 1 << 16
 _RECORDED = {
     spec_reference(spec): spec for spec in (AnyRaft, DeployedRaft, EtcdRaft, Paxos, MultiPaxos)
 }
-"""The specs that implementations are compared with. A file can name no other, so it cannot make the server load code."""
+"""The specs that implementations are compared with. A file can name no other, so it cannot make the
+server load code.
+"""
 
 Opened: TypeAlias = RecordedBehaviours | Result
 
 
 def open_file(behaviours: Behaviours, name: str, data: bytes) -> Address | Opened:
-    """What a file holds: a run of the protocol, a run of an implementation, or a history. Its contents decide. Raises IonianError for any other file."""
+    """What a file holds: a run of the protocol, a run of an implementation, or a history.
+
+    Its contents decide. Raises IonianError for any other file.
+    """
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder, "file")
         try:
@@ -69,7 +80,8 @@ def _decompressed(data: bytes) -> bytes:
             parts += archive.decompress(data, LARGEST_FILE + 1)
             if not archive.eof and len(parts) <= LARGEST_FILE:
                 raise IonianError(
-                    "the compressed file ends too early; copy it again, or unpack it with `gzip -dc` to check what is there"
+                    "the compressed file ends too early; "
+                    "copy it again, or unpack it with `gzip -dc` to check what is there"
                 )
             data = archive.unused_data
     except zlib.error:
@@ -127,7 +139,8 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
     own = Origin.of(usual).spec
     if origin.spec != own:
         raise IonianError(
-            f"the file has a run of {origin.spec}, and this server shows {own}; start another one: ionian explore {origin.spec}"
+            f"the file has a run of {origin.spec}, and this server shows {own}; start another one: "
+            f"ionian explore {origin.spec}"
         )
     off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
     root = read_address(
@@ -137,11 +150,13 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
     )
     if origin.quorums != Origin.of(behaviours.protocol(root)).quorums:
         raise IonianError(
-            f"the run has other quorums than this server; start another one: ionian explore {' '.join(origin.arguments())}"
+            "the run has other quorums than this server; start another one: "
+            f"ionian explore {' '.join(origin.arguments())}"
         )
     if len(document.states) > MOST_STEPS + 1:
         raise IonianError(
-            f"the run has more than {MOST_STEPS:,} steps; see it with: ionian replay FILE --html run.html"
+            f"the run has more than {MOST_STEPS:,} steps; see it with: "
+            "ionian replay FILE --html run.html"
         )
     trace = itf.read(document, behaviours.protocol(root))
     found = behaviours.address_of(root, trace.initial, (step for step, _ in trace.steps))
@@ -151,18 +166,23 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
         )
     if behaviours.trace(found).states != trace.states:
         raise IonianError(
-            f"the states of the file do not follow from its steps in {own}; `ionian replay FILE` shows where"
+            f"the states of the file do not follow from its steps in {own}; "
+            "`ionian replay FILE` shows where"
         )
     return replace(found, loop=trace.loop)
 
 
 def _as_itf(text: str) -> Any:
-    """The document in a file. The result of a command (`--json`) is brought into the form of ITF."""
+    """The document in a file.
+
+    The result of a command (`--json`) is brought into the form of ITF.
+    """
     try:
         data = json.loads(text)
     except (ValueError, RecursionError):
         raise IonianError(
-            "the file is not JSON; open a trace, a history, or a file that `--itf` or `--json` has written"
+            "the file is not JSON; open a trace, a history, or a file that `--itf` or `--json` "
+            "has written"
         ) from None
     if not isinstance(data, dict) or "#meta" in data:
         return data
@@ -203,7 +223,10 @@ def _as_itf(text: str) -> Any:
 
 
 def save_run(behaviours: Behaviours, address: Address, kind: str) -> str:
-    """The run up to the state of a page, as `itf.json` or as `html`. If it ends with a violation, the file names the property."""
+    """The run up to the state of a page, as `itf.json` or as `html`.
+
+    If it ends with a violation, the file names the property.
+    """
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
     if isinstance(behaviours, RecordedBehaviours):
         run = behaviours.recording

@@ -1,4 +1,6 @@
-"""The states that follow a state, as a drawing: one column for each number of steps, and the shortest way between two states."""
+"""The states that follow a state, as a drawing: one column for each number of steps, and the
+shortest way between two states.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +24,19 @@ from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step
 
 MOST_STATES, _PART = 200, 60
-"""A graph up to the first size is drawn whole. Of a larger one, the first columns are drawn, up to the second size."""
+"""A graph up to the first size is drawn whole. Of a larger one, the first columns are drawn, up to
+the second size.
+"""
 _LETTER, _LINE, _PADDING, _GAP, _LONGEST = 7.3, 16, 8, 64, 34
 """Sizes in pixels, and the longest line of a label in letters."""
 
 
 @dataclass(frozen=True)
 class Box:
-    """A state in the drawing. `broken` names the invariants that are false there, `reaches` a witness that becomes true."""
+    """A state in the drawing.
+
+    `broken` names the invariants that are false there, `reaches` a witness that becomes true.
+    """
 
     number: int
     lines: tuple[str, ...]
@@ -44,7 +51,10 @@ class Box:
 def graph_view(
     behaviours: Behaviours, address: Address, source: str, target: str
 ) -> dict[str, Any]:
-    """The contents of the graph's template. `source` and `target` are the numbers of two states; `target` may be empty."""
+    """The contents of the graph's template.
+
+    `source` and `target` are the numbers of two states; `target` may be empty.
+    """
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
     graph, lanes = _neighbourhood(protocol, trace.states[-1]), Lanes(protocol)
     graph.nodes[0]["arrival"] = trace
@@ -101,7 +111,10 @@ def graph_view(
 
 
 def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
-    """The nearest states in breadth-first order, with all steps between them. `complete` says that no other state can follow."""
+    """The nearest states in breadth-first order, with all steps between them.
+
+    `complete` says that no other state can follow.
+    """
     graph: nx.DiGraph[int] = nx.DiGraph(complete=True)
     graph.add_node(0, state=start)
     states, numbers = [start], {start: 0}
@@ -150,7 +163,10 @@ def _add_ways(
 
 
 def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] | None:
-    """Note the properties that are false in each state and after each step. Returns the nearest step that breaks one."""
+    """Note the properties that are false in each state and after each step.
+
+    Returns the nearest step that breaks one.
+    """
 
     def broken(state: State, *steps: tuple[Step, State]) -> str:
         return ", ".join(
@@ -168,7 +184,10 @@ def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] 
 
 
 def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int]) -> list[Box]:
-    """The states with their places, by number. The way runs along the top. Any other state stands near the states that lead to it."""
+    """The states with their places, by number.
+
+    The way runs along the top. Any other state stands near the states that lead to it.
+    """
     boxes: dict[int, Box] = {}
     x = _LINE
     for column in nx.bfs_layers(graph, 0):
@@ -208,7 +227,10 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int])
 
 
 def _label(lanes: Lanes, initial: State, arrival: Trace) -> tuple[str, ...]:
-    """What a state is: its nodes and shared variables. Messages would take too much room, so the last step stands for them."""
+    """What a state is: its nodes and shared variables.
+
+    Messages would take too much room, so the last step stands for them.
+    """
     state = arrival.states[-1]
     picture = draw_cluster(lanes.protocol, lanes, state)
     cells = [cell or "-" for cell in lanes.cells(initial, state)]

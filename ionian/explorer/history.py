@@ -1,6 +1,8 @@
-"""A history as a drawing: one lane for each client, time from left to right, faults above, and the response that does not fit in red.
+"""A history as a drawing: one lane for each client, time from left to right, faults above, and the
+response that does not fit in red.
 
-Only the order of events decides on linearizability. So the drawing keeps their order, and stretches time until each operation has room for its text.
+Only the order of events decides on linearizability. So the drawing keeps their order, and stretches
+time until each operation has room for its text.
 """
 
 from __future__ import annotations
@@ -39,7 +41,10 @@ class Bar:
 
 
 def history_view(result: Result, line: str) -> dict[str, Any]:
-    """The contents of the history's template: the operations on one key around a line of the file. Without a line, around the violation."""
+    """The contents of the history's template: the operations on one key around a line of the file.
+
+    Without a line, around the violation.
+    """
     everything, violation = result.history.operations, result.violation
     chosen = violation.operation if violation else everything[0]
     if line:

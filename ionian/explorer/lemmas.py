@@ -1,4 +1,6 @@
-"""The proof of the explored protocol: the page of its lemmas, and which lemma a run breaks first."""
+"""The proof of the explored protocol: the page of its lemmas, and which lemma a run
+breaks first.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,7 @@ from typing import Any
 from ionian.report.why import where_false
 from model_check.behaviour.evaluation import outcome
 from model_check.behaviour.trace import Trace, spec_reference
-from model_check.behaviour.wording import first_line
+from model_check.behaviour.wording import summary_of
 from model_check.prove.needs import Needs
 from model_check.prove.wrong_steps import truth
 from proofs import SHIPPED, shipped_proof
@@ -114,6 +116,6 @@ def _false_in(cluster: Protocol, state: State) -> tuple[FalseLemma, ...]:
     false = [p for p in cluster.ir.of_kind("invariant") if truth(cluster, p, (state,)) is False]
     false.sort(key=lambda prop: (prop.name in cluster.theorems, not prop.topic))
     return tuple(
-        FalseLemma(p.name, first_line(p.doc), *where_false(cluster, p.name, (state,)))
+        FalseLemma(p.name, summary_of(p.doc), *where_false(cluster, p.name, (state,)))
         for p in false
     )

@@ -1,4 +1,7 @@
-"""The levels of `ionian play raft`. Each asks the player to do something, and the later ones ask for what a rule of Raft forbids."""
+"""The levels of `ionian play raft`.
+
+Each asks the player to do something, and the later ones ask for what a rule of Raft forbids.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,8 @@ class Level:
         learned: What the player has seen at the end.
         rule: The rule that makes the task impossible; empty if it is possible.
         start: The captions of the steps that have already happened.
-        dead_end: Why the task cannot be done from a state any more. Empty if it can, or if only a search can tell.
+        dead_end: Why the task cannot be done from a state any more. Empty if it can, or if only a
+            search can tell.
         sequel: What remains to do after the goal.
     """
 
@@ -54,7 +58,9 @@ class Level:
 
 
 def _contenders(state: State) -> tuple[set[Node], set[Node]]:
-    """In a level with one term: the nodes that stand for election or have won it, and those that can still stand."""
+    """In a level with one term: the nodes that stand for election or have won it, and those that
+    can still stand.
+    """
     standing = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {
         won.node for won in state.leaders
     }
@@ -69,7 +75,8 @@ def _no_majority(state: State) -> str:
     return (
         ""
         if possible
-        else "No candidate can get a second vote. Real nodes would try again in term 2; this level has only one term."
+        else "No candidate can get a second vote. Real nodes would try again in term 2; "
+        "this level has only one term."
     )
 
 
@@ -86,7 +93,8 @@ def _no_rival(state: State) -> str:
     return (
         ""
         if len(standing | free) > 1
-        else "You need two candidates. A node can stand for term 1 only before it hears of term 1, and only once."
+        else "You need two candidates. A node can stand for term 1 only before it hears of term 1, "
+        "and only once."
     )
 
 
@@ -128,32 +136,43 @@ def _saved(node: str, peer: str, value: str, term: int) -> tuple[str, ...]:
 _RAFT = (
     Level(
         "Elect a leader",
-        "Three computers, the nodes n1, n2 and n3, keep copies of the same data. One of them must lead. A node that hears of no leader stands for election "
-        "and asks the others for their votes (RequestVote). Two votes of three are enough, and its own vote counts. "
-        "This candidate collects votes under “votes granted” until it wins. Elections are numbered: term 1, 2, …",
-        "Make one node the leader. Choose “n1 stands for election” below. Deliver its message to another node, deliver the answer, and let n1 win.",
+        "Three computers, the nodes n1, n2 and n3, keep copies of the same data. "
+        "One of them must lead. A node that hears of no leader stands for election "
+        "and asks the others for their votes (RequestVote). Two votes of three are enough, "
+        "and its own vote counts. "
+        "This candidate collects votes under “votes granted” until it wins. "
+        "Elections are numbered: term 1, 2, …",
+        "Make one node the leader. Choose “n1 stands for election” below. "
+        "Deliver its message to another node, deliver the answer, and let n1 win.",
         "a_leader_is_elected",
         _ONE_TERM,
-        "A leader has the votes of a majority. Nothing happened by itself: each message had to arrive.",
+        "A leader has the votes of a majority. Nothing happened by itself: "
+        "each message had to arrive.",
         dead_end=_no_majority,
     ),
     Level(
         "Save a value",
-        "n1 leads. A client sends it a value, and n1 writes it into its log, a list of entries. The message AppendEntries copies entries to other nodes. "
-        "The value is safe once two of three nodes have it. Then the leader commits it: the value is final, and its entry gets a solid frame. "
+        "n1 leads. A client sends it a value, and n1 writes it into its log, a list of entries. "
+        "The message AppendEntries copies entries to other nodes. "
+        "The value is safe once two of three nodes have it. Then the leader commits it: "
+        "the value is final, and its entry gets a solid frame. "
         "The commit index counts these entries.",
-        "Let the client send v1 to n1. Then n1 sends v1 to another node, hears that it has arrived, and commits it.",
+        "Let the client send v1 to n1. Then n1 sends v1 to another node, hears that it has "
+        "arrived, and commits it.",
         "an_entry_is_committed",
         _ONE_TERM,
-        "A committed entry is on a majority of the nodes. If any one node is lost, another one still has the entry.",
+        "A committed entry is on a majority of the nodes. If any one node is lost, "
+        "another one still has the entry.",
         start=_elected("n1", "n2", 1),
         dead_end=_no_leader,
     ),
     Level(
         "Two leaders at once",
-        "Two leaders in the same term would both accept values, and the copies would differ. You are the network: you may deliver messages late, twice or "
+        "Two leaders in the same term would both accept values, and the copies would differ. "
+        "You are the network: you may deliver messages late, twice or "
         "never.",
-        "Try to make two nodes leaders of term 1. Let both stand for election first, then get each a second vote.",
+        "Try to make two nodes leaders of term 1. Let both stand for election first, "
+        "then get each a second vote.",
         "election_safety",
         _ONE_TERM,
         "Two majorities always share a node. That node must not vote for both candidates.",
@@ -162,11 +181,13 @@ _RAFT = (
     ),
     Level(
         "A node forgets",
-        "n1 leads in term 1. A node that crashes starts again with what is on its disk: its term, its vote and its log.",
+        "n1 leads in term 1. A node that crashes starts again with what is on its disk: "
+        "its term, its vote and its log.",
         "Try to make a second node the leader of term 1. You may restart nodes.",
         "election_safety",
         _ONE_TERM,
-        "A node that forgets its vote can vote again. So the vote must be on the disk before the answer leaves.",
+        "A node that forgets its vote can vote again. So the vote must be on the disk before the "
+        "answer leaves.",
         "votes and terms survive a restart",
         _elected("n1", "n2", 1),
     ),
@@ -176,17 +197,20 @@ _RAFT = (
         "Try to make two nodes leaders of term 1.",
         "election_safety",
         _ONE_TERM,
-        "Without a majority, two candidates need no common voter. So nobody notices that there are two leaders.",
+        "Without a majority, two candidates need no common voter. "
+        "So nobody notices that there are two leaders.",
         "leader needs a majority of votes",
         dead_end=_no_rival,
     ),
     Level(
         "An old message",
-        "n1 stood for election in term 1, and n2 voted for it. The answer is still on its way. Meanwhile, n1 has begun a new election, in term 2.",
+        "n1 stood for election in term 1, and n2 voted for it. The answer is still on its way. "
+        "Meanwhile, n1 has begun a new election, in term 2.",
         "Try to make two nodes leaders of term 2. The old answer may help.",
         "election_safety",
         _TWO_TERMS,
-        "A vote counts only for the election in which it was cast. So each message carries its term, and nodes ignore those of earlier terms.",
+        "A vote counts only for the election in which it was cast. "
+        "So each message carries its term, and nodes ignore those of earlier terms.",
         "ignore stale-term messages",
         (
             "n1 stands for election in term 1",
@@ -196,11 +220,13 @@ _RAFT = (
     ),
     Level(
         "Too soon",
-        "n2 leads in term 2. n1 has not heard of it, and still believes that it leads in term 1. Clients may reach either of them.",
+        "n2 leads in term 2. n1 has not heard of it, and still believes that it leads in term 1. "
+        "Clients may reach either of them.",
         "Try to let n1 commit a value that n2 does not have.",
         "leader_completeness",
         _TWO_TERMS,
-        "A leader of an earlier term finds no majority any more. If it committed alone, its clients would lose the value.",
+        "A leader of an earlier term finds no majority any more. If it committed alone, "
+        "its clients would lose the value.",
         "commit needs a majority",
         _TWO_LEADERS,
     ),
@@ -210,30 +236,38 @@ _RAFT = (
         "Try to make n2 the leader of term 2.",
         "leader_completeness",
         _TWO_TERMS,
-        "A new leader makes the other logs equal to its own. So a node votes only for a candidate whose log is at least as complete as its own.",
+        "A new leader makes the other logs equal to its own. "
+        "So a node votes only for a candidate whose log is at least as complete as its own.",
         "candidate's log must be up to date",
         (*_elected("n1", "n2", 1), *_saved("n1", "n3", "v1", 1)),
     ),
     Level(
         "The same place, another value",
-        "n1 wrote v1 into its log, but nobody else has it. n2 leads in term 2 and has committed v2, at the same place in the log. Each message of a leader "
+        "n1 wrote v1 into its log, but nobody else has it. "
+        "n2 leads in term 2 and has committed v2, at the same place in the log. "
+        "Each message of a leader "
         "also says how much it has committed, even a message without entries.",
         "Try to make n1 believe that its own v1 is committed.",
         "state_machine_safety",
         _TWO_TERMS,
-        "“One entry is committed” is true for n2's log, not for n1's. So a follower commits only as far as the message shows that both logs are equal.",
+        "“One entry is committed” is true for n2's log, not for n1's. "
+        "So a follower commits only as far as the message shows that both logs are equal.",
         "clamp the leader's commit index",
         (*_TWO_LEADERS, "client → n1 v1 (term 1)", *_saved("n2", "n3", "v2", 2)),
     ),
     Level(
         "Figure 8",
-        "This is the famous one, Figure 8 of the Raft paper. n1 wrote v1 in term 1, n2 wrote v2 in term 2, each alone. Now n1 leads again, in term 3, and can "
+        "This is the famous one, Figure 8 of the Raft paper. n1 wrote v1 in term 1, "
+        "n2 wrote v2 in term 2, each alone. Now n1 leads again, in term 3, and can "
         "copy its old v1 to n3. Then two of three nodes have v1.",
-        "Try to let n1 commit v1. Then make n2, which does not have v1, the leader of term 4, and let it overwrite v1.",
+        "Try to let n1 commit v1. Then make n2, which does not have v1, the leader of term 4, "
+        "and let it overwrite v1.",
         "leader_completeness",
         _FOUR_TERMS,
-        "A majority had v1, and now no node has it: n2's entry is of a later term than v1, so n2 could still win. That is why a leader counts copies "
-        "only for entries of its own term. Earlier entries are committed together with the next one.",
+        "A majority had v1, and now no node has it: n2's entry is of a later term than v1, "
+        "so n2 could still win. That is why a leader counts copies "
+        "only for entries of its own term. Earlier entries are committed together with "
+        "the next one.",
         "commit only entries of the current term",
         (
             *_elected("n1", "n2", 1),
@@ -247,7 +281,8 @@ _RAFT = (
             "n3 → n1 refuses AppendEntries",
         ),
         sequel=Sequel(
-            "v1 is committed, and the new leader lacks it. Play on until no node has v1: let n2 send AppendEntries. A node refuses the first one; "
+            "v1 is committed, and the new leader lacks it. Play on until no node has v1: "
+            "let n2 send AppendEntries. A node refuses the first one; "
             "deliver its answer, and n2 can send v2 to both.",
             _is_overwritten,
             ("append_entries", "handle_append_entries", "handle_append_reply"),

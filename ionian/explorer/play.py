@@ -50,7 +50,10 @@ class Game:
 
 
 def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str, ...]) -> Address:
-    """The address after the steps with these captions. Raises IonianError if one is not possible."""
+    """The address after the steps with these captions.
+
+    Raises IonianError if one is not possible.
+    """
     protocol = behaviours.protocol(address)
     lanes = Lanes(protocol)
     for caption in captions:
@@ -58,7 +61,8 @@ def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str,
         step = next((found for found in possible if found.caption == caption), None)
         if step is None:
             raise IonianError(
-                f"`{caption}` is not possible after step {address.at}; possible are {', '.join(found.caption for found in possible)}"
+                f"`{caption}` is not possible after step {address.at}; "
+                f"possible are {', '.join(found.caption for found in possible)}"
             )
         address = address.take(step.move)
     return address

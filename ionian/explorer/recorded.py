@@ -1,7 +1,8 @@
 """The behaviours that begin with steps of a recorded run, and go on with steps of the reader.
 
-A recorded run has no bound on terms, indexes and values, so its steps cannot all be listed. The reader chooses among the latest messages,
-and among numbers near those that the nodes hold. The spec decides on each of these steps, as on any other page.
+A recorded run has no bound on terms, indexes and values, so its steps cannot all be listed. The
+reader chooses among the latest messages, and among numbers near those that the nodes hold. The spec
+decides on each of these steps, as on any other page.
 """
 
 from __future__ import annotations
@@ -72,13 +73,18 @@ class RecordedBehaviours(Behaviours):
         return protocol.choices(act, state, {name: values[:each] for name, values in only.items()})
 
     def _latest(self, messages: frozenset[Any]) -> list[Any]:
-        """The latest messages first. Those of the reader's own steps are later than all recorded ones."""
+        """The latest messages first.
+
+        Those of the reader's own steps are later than all recorded ones.
+        """
         return sorted(messages, key=lambda message: (self._age.get(message, 0), sort_key(message)))[
             :_CHOICES
         ]
 
     def _numbers(self, cls: type, state: State) -> list[int]:
-        """Numbers of elements of a sort: the highest in use, the next one, then the others in use."""
+        """Numbers of elements of a sort: the highest in use, the next one, then the others
+        in use.
+        """
         used = sorted(
             {0, *(n for _, value in state.items() for n in _in_use(cls, value))}, reverse=True
         )

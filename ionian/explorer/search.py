@@ -1,4 +1,6 @@
-"""Searches for the shortest way from a state to a violation, in a process of its own: it can be cancelled, and the pages stay quick."""
+"""Searches for the shortest way from a state to a violation, in a process of its own: it can be
+cancelled, and the pages stay quick.
+"""
 
 from __future__ import annotations
 
@@ -27,19 +29,26 @@ from spec.language.values import rule_id
 _SPAWN = multiprocessing.get_context("spawn")
 _WORKERS = os.cpu_count() or 1
 _WITHOUT_COMPILER = 3.0
-"""The seconds of processor time for which CPython searches before the checker is compiled, which takes about as long."""
+"""The seconds of processor time for which CPython searches before the checker is compiled, which
+takes about as long.
+"""
 
 
 @dataclass(frozen=True)
 class Ended:
-    """The end of a search: the address of the run that breaks a property or, if there is none, what was searched."""
+    """The end of a search: the address of the run that breaks a property or, if there is none, what
+    was searched.
+    """
 
     found: Address | None
     message: str = ""
 
 
 class Search:
-    """A search that runs. `progress` has its latest figures, None while the checker is being compiled. `ended` has its result.
+    """A search that runs.
+
+    `progress` has its latest figures, None while the checker is being compiled. `ended` has its
+    result.
 
     `goal` is the property to break; empty for any. With a `sequel`, the run goes on to its end.
     """
@@ -89,7 +98,8 @@ class Search:
         except (EOFError, ConnectionError):
             self.ended = Ended(
                 None,
-                "The search has ended without an answer. It may have run out of memory: choose a smaller system.",
+                "The search has ended without an answer. It may have run out of memory: "
+                "choose a smaller system.",
             )
 
     def cancel(self) -> None:
@@ -100,7 +110,9 @@ class Search:
 
 
 def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
-    """For a single removed rule of a shipped spec, the search that is known to show what the rule prevents."""
+    """For a single removed rule of a shipped spec, the search that is known to show what the rule
+    prevents.
+    """
     if len(address.without) != 1 or not type(protocol).__module__.startswith("spec."):
         return None
     known = EXPERIMENTS.get(protocol.ir.name, ())
@@ -132,7 +144,8 @@ def _search(
         else:
             result = _from_here(behaviours, address, experiment, goal, pipe)
         if sequel is not None:
-            # Messages of a leader that has restarted may still do the harm, with no property left to break.
+            # Messages of a leader that has restarted may still do the harm, with no property left
+            # to break.
             start = result.trace or behaviours.trace(address).until(address.at)
             result = replace(
                 result, trace=play_on(behaviours.protocol(address), start, sequel) or result.trace
@@ -149,7 +162,9 @@ def _from_here(
     goal: str,
     pipe: Connection,
 ) -> Result:
-    """Search from a state: first within the constraints that are known to lead to a violation, then everywhere."""
+    """Search from a state: first within the constraints that are known to lead to a violation, then
+    everywhere.
+    """
     protocol, start = (
         behaviours.protocol(address),
         behaviours.trace(address).until(address.at) if address.at or address.start else None,
@@ -173,7 +188,10 @@ def _from_here(
 
 
 def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
-    """A run with the fewest further steps of a sequel's actions that end it. None if there are none."""
+    """A run with the fewest further steps of a sequel's actions that end it.
+
+    None if there are none.
+    """
     actions = [protocol.ir.action(name) for name in sequel.actions]
     ways: dict[State, tuple[tuple[Step, State], ...]] = {trace.states[-1]: ()}
     states = list(ways)
@@ -189,7 +207,10 @@ def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
 
 
 def _soon(search: Callable[[str, Callable[[Progress], None]], Result], pipe: Connection) -> Result:
-    """Search with CPython for some seconds, because it starts at once. If that is not enough, compile the checker."""
+    """Search with CPython for some seconds, because it starts at once.
+
+    If that is not enough, compile the checker.
+    """
     began = time.process_time()
 
     def send(now: Progress) -> None:
@@ -211,7 +232,9 @@ def _end(behaviours: Behaviours, address: Address, goal: str, result: Result) ->
         what = "The task cannot be done" if goal else "No safety property can break"
         return Ended(
             None,
-            f"{what} from here. The checker has tried all {counted(result.distinct_states, 'state')} that can follow.",
+            f"{what} from here. "
+            f"The checker has tried all {counted(result.distinct_states, 'state')} that "
+            "can follow.",
         )
     found = result.trace
     root = Address(tuple(found.origin.scope.sizes.items()), found.origin.without)

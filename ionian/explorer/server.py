@@ -43,7 +43,10 @@ _LONGEST_REQUEST = 1 << 16
 
 
 def application(site: Site, host: str = "127.0.0.1") -> Starlette:
-    """The web application with the pages of a site. `host` is the name by which the reader reaches it."""
+    """The web application with the pages of a site.
+
+    `host` is the name by which the reader reaches it.
+    """
     pages = {
         "": site.state,
         "/change": site.change,
@@ -82,7 +85,10 @@ def application(site: Site, host: str = "127.0.0.1") -> Starlette:
 
 
 def listen(host: str, ports: tuple[int, ...]) -> socket.socket:
-    """A socket that listens at the first free one of some ports. With port 0, the system chooses one. Raises IonianError if none works."""
+    """A socket that listens at the first free one of some ports.
+
+    With port 0, the system chooses one. Raises IonianError if none works.
+    """
     for port in ports:
         try:
             listening = socket.create_server(
@@ -116,7 +122,11 @@ def serve(app: Starlette, listening: socket.socket) -> None:
 
 
 class Site:
-    """The pages. They are coroutines that never wait while they evaluate a spec, because specs have one active context."""
+    """The pages.
+
+    They are coroutines that never wait while they evaluate a spec, because specs have one active
+    context.
+    """
 
     def __init__(self, protocol: Protocol) -> None:
         self.protocol, self.home = protocol, f"/{protocol.ir.name}"
@@ -166,7 +176,9 @@ class Site:
         return RedirectResponse(f"{here}?{address.query()}", 303)
 
     def place(self, request: Request) -> tuple[str, Task | None, Protocol]:
-        """Where a request belongs: the path of its states, the level of the game, and the protocol with the usual sizes there."""
+        """Where a request belongs: the path of its states, the level of the game, and the protocol
+        with the usual sizes there.
+        """
         level = request.path_params.get("level")
         if level is None:
             return self.home, None, self.protocol
@@ -197,7 +209,8 @@ class Site:
         """The lemmas of the protocol's proof."""
         if not self.lemmas.exist:
             raise IonianError(
-                f"{self.protocol.ir.name} has no lemmas; docs/prove-a-spec.md shows how to write them"
+                f"{self.protocol.ir.name} has no lemmas; "
+                "docs/prove-a-spec.md shows how to write them"
             )
         return self.page("lemmas.html", **self.lemmas.page)
 
@@ -221,7 +234,9 @@ class Site:
         )
 
     async def change(self, request: Request) -> Response:
-        """Lead to the same steps at another scope or with another rule removed, as far as they are possible there."""
+        """Lead to the same steps at another scope or with another rule removed, as far as they are
+        possible there.
+        """
         fields = request.query_params
         old = self.address(request, QueryParams(fields.get("of", "")))
         sizes = {name: fields.get(name, str(size)) for name, size in old.sizes}
@@ -234,7 +249,10 @@ class Site:
         )
 
     async def search(self, request: Request) -> Response:
-        """Start a search or cancel it (POST), and show how it goes until it ends. There is one search at a time."""
+        """Start a search or cancel it (POST), and show how it goes until it ends.
+
+        There is one search at a time.
+        """
         here, task, _ = self.place(request)
         if request.method == "POST":
             if self.running is not None:
@@ -274,7 +292,11 @@ class Site:
         )
 
     def open(self, name: str, data: bytes) -> str:
-        """Open a file. Returns the path of its page, which depends only on the contents: others who open the file get the same links."""
+        """Open a file.
+
+        Returns the path of its page, which depends only on the contents: others who open the file
+        get the same links.
+        """
         found = open_file(self.behaviours, name, data)
         if isinstance(found, Address):
             return f"{self.home}?{found.query()}"
@@ -297,7 +319,8 @@ class Site:
         """The name and the contents of the file that a request is about."""
         if request.path_params["digest"] not in self.opened:
             raise IonianError(
-                "this link belongs to a file that is not open here; open the same file, then follow the link again"
+                "this link belongs to a file that is not open here; open the same file, "
+                "then follow the link again"
             )
         return self.opened[request.path_params["digest"]]
 
@@ -326,14 +349,20 @@ class Site:
         )
 
     async def refuse(self, request: Request, error: Exception) -> Response:
-        """Say what is wrong with an address or a file. After a wrong file, the reader can choose another one."""
+        """Say what is wrong with an address or a file.
+
+        After a wrong file, the reader can choose another one.
+        """
         if request.url.path == "/open":
             return self.page("open.html", 400, opened=self.opened, problem=str(error))
         return self.page("error.html", 400, title="This does not work", message=str(error))
 
     async def lost(self, request: Request, error: Exception | None) -> Response:
         """Say that there is no such page."""
-        message = f"This server shows {self.protocol.ir.name}. To explore another protocol, start another one: ionian explore SPEC"
+        message = (
+            f"This server shows {self.protocol.ir.name}. To explore another protocol, "
+            "start another one: ionian explore SPEC"
+        )
         return self.page("error.html", 404, title="There is no such page", message=message)
 
 

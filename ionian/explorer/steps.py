@@ -1,4 +1,6 @@
-"""The steps that a state allows, each with what it changes, and those that it forbids, each with the reason."""
+"""The steps that a state allows, each with what it changes, and those that it forbids, each with
+the reason.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +69,10 @@ def steps_from(
     state: State,
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
-    """All steps from a state, in the order of the spec's actions. Of steps that do the same, only the first."""
+    """All steps from a state, in the order of the spec's actions.
+
+    Of steps that do the same, only the first.
+    """
     possible: list[Possible] = []
     impossible: list[Impossible] = []
     shown: dict[str, list[State]] = defaultdict(list)
@@ -93,10 +98,12 @@ def steps_from(
             caption = readable(lanes.caption(step, state, after)) if act.caption else str(step)
             enabled.add(lane)
             if after in shown[caption]:
-                continue  # two choices that nobody can tell apart, such as the majority that a leader asks
+                # Two choices that nobody can tell apart, such as the majority that a leader asks.
+                continue
             shown[caption].append(after)
             if after == state:
-                # Only if a condition of the spec is the reason. A message that has done its work needs no mention.
+                # Only if a condition of the spec is the reason. A message that has done its work
+                # needs no mention.
                 impossible += (
                     _explained(protocol, act, reason, f"{caption}: no effect", lane)
                     for reason in false_helpers(protocol, state, step)[:1]
@@ -164,11 +171,16 @@ def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
 
 
 _BECOMES, _CHANGES, _SENDS, _KEEPS_BOOKS = range(4)
-"""The kinds of effects, the most important first: what a node is, its values, its messages, and what it notes about others."""
+"""The kinds of effects, the most important first: what a node is, its values, its messages, and
+what it notes about others.
+"""
 
 
 def _effects(protocol: Protocol, before: State, after: State, step: Step) -> list[tuple[int, str]]:
-    """What a step changes: the kind of each effect, and a few words. History variables are left out: no node can read them."""
+    """What a step changes: the kind of each effect, and a few words.
+
+    History variables are left out: no node can read them.
+    """
     acting = {value for _, value in step.arguments[:1]}
     ranked: list[tuple[int, str]] = []
     for variable in protocol.ir.variables:
@@ -250,7 +262,9 @@ def words(name: str) -> str:
 def _explained(
     protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None
 ) -> Impossible:
-    """A refusal in words: the comment that the spec has at the guard, and the values that make the guard false."""
+    """A refusal in words: the comment that the spec has at the guard, and the values that make the
+    guard false.
+    """
     denied, values = false_values(reason.step, reason)
     comment = (
         ""
@@ -265,7 +279,7 @@ def _explained(
     else:
         why = comment or (f"It is false that {denied}." if denied else _must(reason.focus))
     section = re.search(r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", comment) or re.search(
-        r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", act.doc
+        r"\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)", " ".join(act.doc.split())
     )
     shown = ", ".join(f"{words(name)} = {plain(value)}" for name, value in values)
     rule = rule_of(reason)
@@ -291,14 +305,19 @@ _MUST = {
 
 
 def _must(focus: Focus) -> str:
-    """A false condition without a comment: `self.role[n] == Role.LEADER` is "The role must be leader."."""
+    """A false condition without a comment: `self.role[n] == Role.LEADER` is "The role must be
+    leader.".
+    """
     match focus.node:
         case ast.Compare(
             left=ast.Subscript(value=ast.Attribute(attr=name)) | ast.Attribute(attr=name),
             ops=[operator],
             comparators=[right],
         ) if type(operator) in _MUST and not focus.is_negated:
-            return f"The {words(name)} {_MUST[type(operator)]} {plain(show(evaluate(right, focus.names)))}."
+            return (
+                f"The {words(name)} {_MUST[type(operator)]} "
+                f"{plain(show(evaluate(right, focus.names)))}."
+            )
         case _:
             return f"Needs: {focus.failure.replace('self.', '')}."
 

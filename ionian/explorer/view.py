@@ -21,7 +21,7 @@ from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.lanes import Lanes, for_ever
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import violation
-from model_check.behaviour.wording import first_line
+from model_check.behaviour.wording import summary_of
 from spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28
@@ -87,7 +87,10 @@ def proof_view(
 
 
 def recorded_view(behaviours: RecordedBehaviours, address: Address) -> dict[str, Any]:
-    """The contents of the page for a state of a recorded run. It has no properties: without bounds on the sorts, they cannot all be evaluated."""
+    """The contents of the page for a state of a recorded run.
+
+    It has no properties: without bounds on the sorts, they cannot all be evaluated.
+    """
     recording = behaviours.recording
     return {
         **_cluster(behaviours, address, recording.names, recording.beside()[: address.recorded]),
@@ -176,7 +179,10 @@ def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
 
 
 def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
-    """Every property and witness, with its value at the end of a trace. If all properties hold: also the first false lemma."""
+    """Every property and witness, with its value at the end of a trace.
+
+    If all properties hold: also the first false lemma.
+    """
     state = trace.states[-1]
     before = trace.states[-2] if trace.steps else state
     is_broken = False
@@ -196,5 +202,5 @@ def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
         is_broken |= reason is not None
         if reason or not prop.topic:
             yield Truth(
-                words(prop.name), first_line(prop.doc), prop.kind == "witness", holds, reason
+                words(prop.name), summary_of(prop.doc), prop.kind == "witness", holds, reason
             )

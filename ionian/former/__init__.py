@@ -1,4 +1,6 @@
-"""Keeps programs for earlier releases working. Help hides these names; docs/upgrading.md lists them.
+"""Keeps programs for earlier releases working.
+
+Help hides these names; docs/upgrading.md lists them.
 
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
@@ -7,6 +9,6 @@
 - `latency.py`: the names that `impl.latency` exported.
 
 `model_check` and `impl.latency` look their former names up in `ionian` when a program asks for one.
-Ionian's own code never does. `model_check/{native,linearizability}.py` stand where imports seek them.
-Renamed lemmas and variables are in `spec/former_names.py`.
+Ionian's own code never does. `model_check/{native,linearizability}.py` stand where imports seek
+them. Renamed lemmas and variables are in `spec/former_names.py`.
 """

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from model_check.behaviour.caveats import Caveat, obstacle
 from model_check.behaviour.gate import caveats_of
 from model_check.behaviour.verdict import Judged
+from model_check.behaviour.wording import summary_of
 from model_check.explore.cross_check import CrossCheck
 from model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
 from model_check.infer.candidates.sifting import sift
@@ -74,7 +75,7 @@ def suggest(
     found = sift(protocol, candidates, limits)
     obligations = obligations_of(part)
     before = Prover(part, frozenset(), replace(limits, timeout=limits.timeout / TEMPLATE_SPEEDUP))
-    texts = {p.name: p.doc.partition("\n")[0] for p in found.needed}
+    texts = {p.name: summary_of(p.doc) for p in found.needed}
     texts |= {name: found.templates[name].text for name in texts if name in found.templates}
     suggestion = Suggestion(
         open_before=tuple(o for o in obligations if not before.discharge(o).discharged),

@@ -1,22 +1,26 @@
 """Everything that a person reads: reports in the terminal, and the HTML page of a trace.
 
-One module for each kind of answer. Engines return results and print nothing. So a result has one form in Python and JSON, and
-its text can change without touching an engine.
+One module for each kind of answer. Engines return results and print nothing. So a result has one
+form in Python and JSON, and its text can change without touching an engine.
 
-The reason and the verdict come last, then the next useful command, because a terminal shows the end of a report. A good run
-needs few lines. `--stats` adds tables of counts. `page.html` is the template of the page. It needs no network: styles, scripts
-and the trace are in one file.
+The reason and the verdict come last, then the next useful command, because a terminal shows the end
+of a report. A good run needs few lines. `--stats` adds tables of counts. `page.html` is the
+template of the page. It needs no network: styles, scripts and the trace are in one file.
 
 Modules:
 
 - `check.py`: `check`, `refine`, `simulate`, and what all reports share.
 - `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
-- `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched for them.
+- `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
+  for them.
 - `code_proof.py`: `prove impl`.
-- `why.py`, `lemma_list.py`: `prove --why`, with and without a name. `inference.py`: `prove --suggest`.
-- `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`, `linearize`, `latency`.
+- `why.py`, `lemma_list.py`: `prove --why`, with and without a name. `inference.py`:
+  `prove --suggest`.
+- `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`,
+  `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
 - `terminal.py`: keeps users' escape codes from the terminal.
-- `testing.py`, `proving.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users' tests.
+- `testing.py`, `proving.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users'
+  tests.
 """

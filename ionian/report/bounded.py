@@ -59,7 +59,8 @@ def _print_depths(out: Console, result: BmcResult) -> None:
     if result.ordered_sorts:
         put(
             out,
-            f"symmetry: a new element of {' or '.join(result.ordered_sorts)} is always the next unused one",
+            f"symmetry: a new element of {' or '.join(result.ordered_sorts)} is always the "
+            "next unused one",
             0,
         )
 
@@ -69,7 +70,10 @@ def _where(result: BmcResult) -> str:
     if result.cross_check is not None and result.cross_check.refutation is not None:
         return refuted(result.cross_check.refutation)
     if result.verdict == "violated":
-        return f"{result.property} after {counted(result.depth, 'step')}, the fewest from {result.bounds.start or 'the start'}"
+        return (
+            f"{result.property} after {counted(result.depth, 'step')}, "
+            f"the fewest from {result.bounds.start or 'the start'}"
+        )
     return f"within this scope for {counted(result.depth, 'step')}"
 
 
@@ -130,7 +134,8 @@ def print_counterexample_to_induction(
     start: str = "a state that satisfies all invariants",
     word: str = "This step does not preserve",
 ) -> None:
-    """Print the states and steps, the property that fails at the end, and whether the first state is reachable, if that was asked.
+    """Print the states and steps, the property that fails at the end, and whether the first state
+    is reachable, if that was asked.
 
     Variables that neither the steps nor the property read come last.
     """
@@ -177,13 +182,17 @@ def print_counterexample_to_induction(
         }
         put(
             out,
-            f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} ({found.searched}).",
+            f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} "
+            f"({found.searched}).",
             0,
         )
 
 
 def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> set[str] | None:
-    """The variables that the steps or the violated property read, or that the steps change. None for all: the goal is not a property."""
+    """The variables that the steps or the violated property read, or that the steps change.
+
+    None for all: the goal is not a property.
+    """
     goal = next((p for p in protocol.properties if p.name == found.goal), None)
     if goal is None:
         return None
@@ -203,10 +212,16 @@ def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> se
 def _induction_where(result: InductionResult) -> str:
     """The meaning of the verdict."""
     if result.cross_check is not None and result.cross_check.refutation is not None:
-        beyond = f"CPython found this run; Z3 tried only sets of up to {counted(result.slots, 'member')} (--slots)"
+        beyond = (
+            "CPython found this run; "
+            f"Z3 tried only sets of up to {counted(result.slots, 'member')} (--slots)"
+        )
         return refuted(result.cross_check.refutation, beyond if result.bounded else MISSED)
     if result.violation is not None:
-        return f"{result.property} after {counted(result.violation.depth, 'step')}, the fewest possible"
+        return (
+            f"{result.property} after {counted(result.violation.depth, 'step')}, "
+            "the fewest possible"
+        )
     if result.counterexample is not None and result.counterexample.reachable == "reachable":
         return "the step above can happen; correct the spec"
     if result.counterexample is None:

@@ -1,4 +1,7 @@
-"""The reports of `check`, `refine` and `simulate`: progress, counterexample, figures, verdict. Other reports use its parts."""
+"""The reports of `check`, `refine` and `simulate`: progress, counterexample, figures, verdict.
+
+Other reports use its parts.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ from model_check.behaviour.lanes import diagram, for_ever
 from model_check.behaviour.progress import live
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, Judged
-from model_check.behaviour.wording import counted, duration, first_line, in_bytes, number
+from model_check.behaviour.wording import counted, duration, in_bytes, number, summary_of
 from model_check.explore.check import Result
 from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
@@ -58,7 +61,8 @@ def progress_line(now: Progress) -> Text:
     """The figures of a running search, on one line."""
     rate = now.distinct_states / now.seconds if now.seconds else 0
     return Text(
-        f"depth {now.depth}  {number(now.distinct_states)} distinct of {number(now.generated_states)} states  {number(round(rate))}/s\n"
+        f"depth {now.depth}  {number(now.distinct_states)} distinct of "
+        f"{number(now.generated_states)} states  {number(round(rate))}/s\n"
         f"frontier {number(now.frontier)}  {now.seconds:.0f} s"
         + (f"  memory {in_bytes(now.memory)}" if now.memory else "")
         + (f"  busiest action {now.busiest_action}" if now.busiest_action else "")
@@ -102,7 +106,10 @@ def _range(expected: tuple[int, int]) -> str:
 
 
 def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
-    """Print an indented text. It is wrapped at the console's width, and the lines after the first are indented further."""
+    """Print an indented text.
+
+    It is wrapped at the console's width, and the lines after the first are indented further.
+    """
     start = " " * (indent if first is None else first)
     wrapped = textwrap.wrap(
         text,
@@ -190,21 +197,22 @@ def _searched(result: Result) -> str:
         found.append(f"from {bounds.start}")
     if result.scope_ends:
         found.append(
-            f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} only because of the scope"
+            f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} "
+            "only because of the scope"
         )
     if result.endless_ends:
         found.append(
-            f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends {'it' if result.endless_ends == 1 else 'them'}"
+            f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends "
+            f"{'it' if result.endless_ends == 1 else 'them'}"
         )
     if bounds.max_depth is not None:
         found.append(f"at most {bounds.max_depth} steps deep")
     if bounds.actions:
         found.append(f"only {len(bounds.actions)} of the actions")
     if bounds.constraints:
-        few = len(bounds.constraints) == 1
-        found.append(
-            f"only through states that satisfy {bounds.constraints[0] if few else f'{len(bounds.constraints)} constraints (--stats explains them)'}"
-        )
+        many = f"{len(bounds.constraints)} constraints (--stats explains them)"
+        which = many if bounds.constraints[1:] else bounds.constraints[0]
+        found.append(f"only through states that satisfy {which}")
     if result.collision_chance > _LIKELY:
         wider_prints = (
             " (--save DIR uses wider fingerprints)"
@@ -215,7 +223,8 @@ def _searched(result: Result) -> str:
             f"probability of a fingerprint collision {result.collision_chance:.1g}{wider_prints}"
         )
     if result.trace is not None:
-        # The search needs fewer states with one value, but a run is clearer with a value for each request.
+        # The search needs fewer states with one value, but a run is clearer with a value for each
+        # request.
         wider = result.trace.origin.scope.sizes
         found += [
             f"the run is shown with {counted(wider[name], name)}"
@@ -277,9 +286,12 @@ def print_steps(
     states: Sequence[State],
     matters: Collection[str] | None = None,
 ) -> None:
-    """Print the first state, then each step with its changes. If the last step has no value, there is no state after it.
+    """Print the first state, then each step with its changes.
 
-    `matters` names the variables of the first state that are shown first; the others follow, marked. None for no such order.
+    If the last step has no value, there is no state after it.
+
+    `matters` names the variables of the first state that are shown first; the others follow,
+    marked. None for no such order.
     """
     out.print(Text(f"   0  {start}", style="bold"))
     others = [name for name, _ in states[0].items() if matters is not None and name not in matters]
@@ -310,8 +322,10 @@ def print_counterexample(
 
 
 def print_explanation(out: Console, found: Explanation) -> None:
-    """Print a violated property: its meaning, the failing conjunct with its place, and the values that falsify it."""
-    put(out, f"{first_line(found.doc) or found.property}  ({found.place})", 0, style="bold")
+    """Print a violated property: its meaning, the failing conjunct with its place, and the values
+    that falsify it.
+    """
+    put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
     put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
     if found.given:
         put(out, f"given: {' and '.join(found.given)}", 2)
@@ -327,7 +341,10 @@ def print_explanation(out: Console, found: Explanation) -> None:
 
 
 def _difference(found: Explanation) -> str:
-    """For two records that should be equal and are so in part: what differs. In a small scope, two writes often carry the same value."""
+    """For two records that should be equal and are so in part: what differs.
+
+    In a small scope, two writes often carry the same value.
+    """
     values = dict(found.values)
     sides = [
         re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, ""))
@@ -339,14 +356,18 @@ def _difference(found: Explanation) -> str:
     same = [field for field in one if field in other]
     different = [field.partition("=")[0] for field in one if field not in other]
     return (
-        f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, both have {', '.join(same)}."
+        f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, "
+        f"both have {', '.join(same)}."
         if same
         else ""
     )
 
 
 def _print_coverage(out: Console, result: Figures) -> None:
-    """Print how often each action was evaluated and enabled, and how many new states it led to. Then the witnesses that were reached."""
+    """Print how often each action was evaluated and enabled, and how many new states it led to.
+
+    Then the witnesses that were reached.
+    """
     table = Table(box=None, pad_edge=False)
     table.add_column("action", overflow="fold")
     for heading in ("evaluated", "enabled", "new states"):
@@ -368,7 +389,8 @@ def _print_constraints(out: Console, result: Result) -> None:
             if constraint.name in result.bounds.constraints:
                 put(
                     out,
-                    f"constraint {constraint.name}: {first_line(constraint.doc) or 'not documented'}",
+                    f"constraint {constraint.name}: "
+                    f"{summary_of(constraint.doc) or 'not documented'}",
                     0,
                 )
 
@@ -389,15 +411,20 @@ def _figures(result: Result) -> str:
         else f"probability of a fingerprint collision: {chance:.1e}"
     )
     return (
-        f"{number(result.distinct_states)} distinct states, {number(result.generated_states)} generated, depth {result.depth}; "
-        f"{compiled}exploring {duration(result.seconds)}{rate}, memory {in_bytes(result.memory)}; {collision}"
+        f"{number(result.distinct_states)} distinct states, {number(result.generated_states)} "
+        f"generated, depth {result.depth}; "
+        f"{compiled}exploring {duration(result.seconds)}{rate}, memory {in_bytes(result.memory)}; "
+        f"{collision}"
     )
 
 
 def _where(result: Result) -> str:
     """The meaning of the verdict."""
     if result.trace is not None and result.trace.loop is not None:
-        return f"{result.property}: after {counted(result.trace.loop, 'step')}, {for_ever(result.trace.loop, len(result.trace.steps))}"
+        return (
+            f"{result.property}: after {counted(result.trace.loop, 'step')}, "
+            f"{for_ever(result.trace.loop, len(result.trace.steps))}"
+        )
     if result.trace is not None:
         return (
             f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
@@ -443,7 +470,9 @@ def _shortest(result: Result) -> str:
 
 
 def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
-    """Print the last step of a trace (or its initial state) as seen in the abstract protocol, which does not allow it."""
+    """Print the last step of a trace (or its initial state) as seen in the abstract protocol, which
+    does not allow it.
+    """
     what = (
         f"No step of {abstract} does what step {len(trace.steps)} does to its state"
         if images[1:]
@@ -460,7 +489,9 @@ def print_change(out: Console, before: State, after: State | None = None) -> Non
 
 
 def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
-    """Print the report: what was compared, the counterexample with its last step in the abstract protocol, and the verdict."""
+    """Print the report: what was compared, the counterexample with its last step in the abstract
+    protocol, and the verdict.
+    """
     print_origin(out, result.origin)
     depth = (
         "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
@@ -493,7 +524,10 @@ def print_simulation(
 ) -> None:
     """Print the report of random walks. The options are those of `print_result`."""
     print_origin(out, result.origin)
-    walked = f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, {counted(result.distinct_states, 'state')}"
+    walked = (
+        f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, "
+        f"{counted(result.distinct_states, 'state')}"
+    )
     put(
         out,
         f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}",
@@ -532,5 +566,8 @@ def verdict_line(verdict: str, where: str) -> Text:
 
 
 def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
-    """Print a verdict that names a file. In a terminal it is wrapped between words; elsewhere it stays one line, for `grep`."""
+    """Print a verdict that names a file.
+
+    In a terminal it is wrapped between words; elsewhere it stays one line, for `grep`.
+    """
     out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)

@@ -21,7 +21,7 @@ from ionian.report.check import put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.refusal import Refusal
-from model_check.behaviour.wording import counted, number
+from model_check.behaviour.wording import counted, number, summary_of
 from model_check.traces.reasons import guard_text
 
 SCREEN = 23
@@ -83,7 +83,11 @@ def recording_of(failure: Failure, subject: str) -> Recording:
 
 
 def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
-    """The events of a run. The spec takes its step only with the disk write, so each event also names the last ones before it at its node."""
+    """The events of a run.
+
+    The spec takes its step only with the disk write, so each event also names the last ones before
+    it at its node.
+    """
     earlier: dict[int | None, list[str]] = {}
     for line, effect in enumerate(effects, start=1):
         texts = earlier.setdefault(effect.event.host if effect.event else None, [])
@@ -102,13 +106,17 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
 def print_failure(
     out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS
 ) -> None:
-    """Print a failing run: its last events, the error after them, and the reason. `full` prints the whole run as Python, and all differences."""
+    """Print a failing run: its last events, the error after them, and the reason.
+
+    `full` prints the whole run as Python, and all differences.
+    """
     error = failure.error
     if failure.duty is not None:
         code = failure.duty.__code__
         put(
             out,
-            f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: {failure.duty.__doc__}",
+            f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: "
+            f"{summary_of(failure.duty.__doc__ or '')}",
             0,
         )
     if full:
@@ -197,7 +205,9 @@ def describe_setting(name: str, value: object) -> str:
 
 
 def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
-    """Print the state of a cluster that serves no clients, the event after which it could not recover, and who waits for what."""
+    """Print the state of a cluster that serves no clients, the event after which it could not
+    recover, and who waits for what.
+    """
     _section(out, "The nodes then:", error.nodes)
     out.print()
     if not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
@@ -256,7 +266,10 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
 
 
 def _print_rule(out: Console, d: RefinementViolation) -> None:
-    """Print the place where the spec differs, and its rule. For divergences that no guard forbids."""
+    """Print the place where the spec differs, and its rule.
+
+    For divergences that no guard forbids.
+    """
     if d.place:
         put(out, f"The spec changes {d.differences[0].variable} at {d.place}", 0)
     if d.reason is not None and d.reason.rule:
@@ -264,7 +277,10 @@ def _print_rule(out: Console, d: RefinementViolation) -> None:
 
 
 def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None:
-    """Print all that the checker knows about the event. Events have the numbers of the run's lines."""
+    """Print all that the checker knows about the event.
+
+    Events have the numbers of the run's lines.
+    """
     lines = {
         effect.number: line
         for line, effect in enumerate(failure.play.effects(), 1)
@@ -272,7 +288,8 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
     }
     put(
         out,
-        f"Event {lines.get(d.number, d.number)} of {len(failure.play.moves)}: {name_nodes(d.event)}",
+        f"Event {lines.get(d.number, d.number)} of {len(failure.play.moves)}: "
+        f"{name_nodes(d.event)}",
         0,
         style="bold",
     )

@@ -1,4 +1,6 @@
-"""The report on a history: an order of the operations, the response that does not fit, and the verdict."""
+"""The report on a history: an order of the operations, the response that does not fit, and the
+verdict.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +80,9 @@ def _not_located(result: Result) -> str:
 
 
 def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
-    """Print an order of the operations before the response that does not fit, then that response and the reason."""
+    """Print an order of the operations before the response that does not fit, then that response
+    and the reason.
+    """
     operation, model = violation.operation, violation.model
     reason = ""
     if violation.orders:
@@ -94,7 +98,8 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
     if UNOBSERVED in reason:
         put(
             out,
-            f'"{UNOBSERVED}" stands for what the key held before the history began. No value fits here.',
+            f'"{UNOBSERVED}" stands for what the key held before the history began. '
+            "No value fits here.",
             0,
         )
     put(out, "The history is linearizable up to this response, and not with it.", 0)
@@ -102,7 +107,9 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
 
 
 def is_about_first_value(violation: NonLinearizable) -> bool:
-    """Whether the response does not fit the first value of its key: nothing had changed it before."""
+    """Whether the response does not fit the first value of its key: nothing had changed
+    it before.
+    """
     return any(all(violation.model.only_observes(o) for o in order) for order in violation.orders)
 
 
@@ -124,7 +131,8 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     if others:
         put(
             out,
-            f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. The response does not fit there either.",
+            f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. "
+            "The response does not fit there either.",
             0,
         )
     pending = [_placed(operation) for operation in _pending(result, violation, violation.orders[0])]
@@ -144,8 +152,11 @@ def _placed(operation: Operation) -> str:
 def _pending(
     result: Result, violation: NonLinearizable, order: Iterable[Operation]
 ) -> list[Operation]:
-    """The other operations that could have come next: they had been invoked, and are not in the order."""
-    # In an order, a pending operation has an unknown result, so it is another object with the same line and time.
+    """The other operations that could have come next: they had been invoked, and are not in the
+    order.
+    """
+    # In an order, a pending operation has an unknown result, so it is another object with the same
+    # line and time.
     placed, model, last = {(o.line, o.invoked) for o in order}, result.model, violation.operation
     return [
         o

@@ -1,4 +1,6 @@
-"""Draws behaviours in lanes: in the terminal, and in HTML for the page of a run and for the explorer."""
+"""Draws behaviours in lanes: in the terminal, and in HTML for the page of a run and for the
+explorer.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +21,16 @@ _REASON = 18
 
 
 def print_lanes(out: Console, found: Diagram) -> None:
-    """Print one line for each step: a lane for each node, with its state if it has changed, and what happened."""
+    """Print one line for each step: a lane for each node, with its state if it has changed, and
+    what happened.
+    """
     widths = [
         max(map(len, column)) + 2
         for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)
     ]
     if sum(widths) + _CAPTION > out.width:
-        # The terminal is too narrow for all lanes. Show each step only with the state of its own node.
+        # The terminal is too narrow for all lanes. Show each step only with the state of its own
+        # node.
         widths = []
     header = "".join(
         f" {name:<{width - 1}}" for name, width in zip(found.lanes, widths, strict=bool(widths))
@@ -88,8 +93,8 @@ def lanes_in_html(
 ) -> str:
     """The lanes as an HTML table, for which `style.css` has the style.
 
-    `link` gives the address of the state after a step. `chosen` is the step that the page shows. `beside` has an implementation's events,
-    from step 1 on.
+    `link` gives the address of the state after a step. `chosen` is the step that the page shows.
+    `beside` has an implementation's events, from step 1 on.
     """
     elsewhere = bool(found.lanes) and any(row.acting is None for row in found.rows[1:])
     names = [*found.lanes, *(["other"] if elsewhere else [])]
@@ -111,11 +116,16 @@ def lanes_in_html(
         for row in found.rows
     )
     legend = f"<caption>{escape(found.legend)}</caption>" if found.legend else ""
-    return f'<table class="lanes">{legend}<thead><tr><th scope="col">step</th>{head}<th scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
+    return (
+        f'<table class="lanes">{legend}<thead><tr><th scope="col">step</th>{head}<th '
+        f'scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
+    )
 
 
 def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
-    """The steps to look at in a counterexample: the last ones that a removed rule would have prevented, and the one that breaks the property."""
+    """The steps to look at in a counterexample: the last ones that a removed rule would have
+    prevented, and the one that breaks the property.
+    """
 
     def step(number: int, word: str = "step") -> str:
         return f'<a href="{escape(link(number))}">{word} {number}</a>'
@@ -124,7 +134,10 @@ def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
         sent = f" (sent in {step(row.sent)})" if row.sent else ""
         heard = [r for r in found.rows[: row.number] if r.sent and r.acting == row.acting]
         if heard and not row.sent and row.acting is not None:
-            sent = f", after the message “{escape(readable(heard[-1].caption))}” ({step(heard[-1].number)})"
+            sent = (
+                f", after the message “{escape(readable(heard[-1].caption))}” "
+                f"({step(heard[-1].number)})"
+            )
         verb = (
             "have changed this step"
             if not row.note.startswith(("not possible", "no effect"))
@@ -133,7 +146,10 @@ def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
         says = f" The removed rule would {verb}." * bool(
             row.note
         ) + " This breaks the property." * (row is found.rows[-1])
-        return f"<li>{step(row.number, 'Step')}: <b>{escape(readable(row.caption))}</b>{sent}.{says}</li>"
+        return (
+            f"<li>{step(row.number, 'Step')}: "
+            f"<b>{escape(readable(row.caption))}</b>{sent}.{says}</li>"
+        )
 
     noted = [row for row in found.rows[:-1] if row.note][-_CAUSES:]
     return f'<ul class="causes">{"".join(map(item, [*noted, found.rows[-1]]))}</ul>'
@@ -157,19 +173,31 @@ def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event
     far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
     note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
     current = ' aria-current="step"' if chosen else ""
-    what = f'{event}<a class="row" href="{escape(address)}"{current}>{escape(readable(row.caption))}</a>{far}{note}'
-    return f'<tr><th scope="row">{"↻ " * found.repeats(row)}{row.number}</th>{cells}<td class="what">{what}</td></tr>'
+    what = (
+        f'{event}<a class="row" href="{escape(address)}"{current}>{escape(readable(row.caption))}'
+        f"</a>{far}{note}"
+    )
+    return (
+        f'<tr><th scope="row">{"↻ " * found.repeats(row)}{row.number}</th>{cells}<td '
+        f'class="what">{what}</td></tr>'
+    )
 
 
 def _cell(text: str, before: tuple[str, ...], lane: int, acting: bool) -> str:
     """The state of a lane if it has changed, else a dot if the step happens there."""
     if text and text != before[lane]:
-        return f'<b class="cell{" acting" if acting else ""}" title="{escape(text)}"><span>{escape(text)}</span></b>'
+        return (
+            f'<b class="cell{" acting" if acting else ""}" '
+            f'title="{escape(text)}"><span>{escape(text)}</span></b>'
+        )
     return '<b class="dot"></b>' if acting else ""
 
 
 def _wires(sender: int, receiver: int) -> dict[int, str]:
-    """The classes of the cells that a message crosses. It leaves the sender's lane and ends in the receiver's."""
+    """The classes of the cells that a message crosses.
+
+    It leaves the sender's lane and ends in the receiver's.
+    """
     if sender == receiver:
         return {}
     first, last = sorted((sender, receiver))

@@ -36,7 +36,10 @@ def _answer(study: Study, settings: Settings) -> Iterator[str]:
         f"From another {_region(study)}, it takes {_span(elsewhere)}. " if elsewhere else ""
     ) + _fsync(study, settings)
     typical, worst = percentile(study.outages, 50), study.outages[-1]
-    yield f"After a leader crash, writes fail for {_time(typical)} (worst of {settings.crashes:,} crashes: {_time(worst)})."
+    yield (
+        f"After a leader crash, writes fail for {_time(typical)} (worst of {settings.crashes:,} "
+        f"crashes: {_time(worst)})."
+    )
     if study.indispensable:
         yield f"Writes stop if {' or '.join(study.indispensable)} is lost."
 
@@ -51,21 +54,36 @@ def _region(study: Study) -> str:
 
 
 def _fsync(study: Study, settings: Settings) -> str:
-    """What the writes to disks add. `--fsync` may stand for several fsyncs of another system, so the answer gives the time, not their number."""
+    """What the writes to disks add.
+
+    `--fsync` may stand for several fsyncs of another system, so the answer gives the time, not
+    their number.
+    """
     time = _exact(study.fsyncs * settings.fsync)
     return f"This includes {time} for fsync." if settings.fsync else "This includes no fsync."
 
 
 def _election_timeout(study: Study) -> str:
-    """How the outage depends on the election timeout. If the chosen timeout is too short: the least one to choose."""
+    """How the outage depends on the election timeout.
+
+    If the chosen timeout is too short: the least one to choose.
+    """
     least = ROUND_TRIPS * study.deployment.longest_round_trip
     if study.election_timeout < least:
-        return f"etcd recommends an --election-timeout of {ROUND_TRIPS} round trips ({_exact(least)}) or more."
-    return f"The outage grows with --election-timeout (here {_exact(study.election_timeout)}). Your disk: --fsync MS."
+        return (
+            f"etcd recommends an --election-timeout of {ROUND_TRIPS} round trips "
+            f"({_exact(least)}) or more."
+        )
+    return (
+        f"The outage grows with --election-timeout (here {_exact(study.election_timeout)}). "
+        "Your disk: --fsync MS."
+    )
 
 
 def _print_costs(out: Console, study: Study) -> None:
-    """Print a table of writes with the leader at its best and at its worst place, and of reads over all its places."""
+    """Print a table of writes with the leader at its best and at its worst place, and of reads over
+    all its places.
+    """
     leaders = study.leaders
     best, worst = leaders[0], leaders[-1]
     writes = (
@@ -86,7 +104,10 @@ def _print_costs(out: Console, study: Study) -> None:
 
 
 def _range(costs: Iterable[Cost]) -> tuple[list[int], list[int]]:
-    """For some places of the leader: all times of clients beside it, and all times of the others. Both are in ascending order."""
+    """For some places of the leader: all times of clients beside it, and all times of the others.
+
+    Both are in ascending order.
+    """
     found = list(costs)
     return sorted(cost.beside for cost in found), sorted(
         time for cost in found for time in cost.elsewhere
@@ -128,7 +149,10 @@ def _exact(microseconds: int) -> str:
 
 def print_heading(out: Console, topology: Topology, settings: Settings) -> None:
     """Print what all tables have in common."""
-    times = f"{'p50 and p99 of' if topology.has_jitter else 'no jitter,'} {counted(settings.operations, 'operation')}"
+    times = (
+        f"{'p50 and p99 of' if topology.has_jitter else 'no jitter,'} "
+        f"{counted(settings.operations, 'operation')}"
+    )
     common = f"{times}, seed {settings.seed}, an fsync takes {_exact(settings.fsync)}"
     out.print(
         Text(topology.name, style="bold") + Text(f"  milliseconds; {common}", style="not bold"),
@@ -137,7 +161,9 @@ def print_heading(out: Console, topology: Topology, settings: Settings) -> None:
 
 
 def print_study(out: Console, study: Study) -> None:
-    """Print the latencies with a stable leader, by its place and the client's, then those without a leader."""
+    """Print the latencies with a stable leader, by its place and the client's, then those without a
+    leader.
+    """
     places = ", ".join(f"{region} {count}" for region, count in study.homes.items())
     out.print()
     out.print(

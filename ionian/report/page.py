@@ -1,6 +1,8 @@
-"""A trace as an HTML page: its steps in lanes, the state beside them, and the reason why the last one violates a property.
+"""A trace as an HTML page: its steps in lanes, the state beside them, and the reason why the last
+one violates a property.
 
-The page needs no network: `page.html` is the template with its script, `lanes.py` draws the steps, and the states are put into it as JSON.
+The page needs no network: `page.html` is the template with its script, `lanes.py` draws the steps,
+and the states are put into it as JSON.
 """
 
 from __future__ import annotations
@@ -17,7 +19,7 @@ from model_check.behaviour.itf import Json
 from model_check.behaviour.lanes import Diagram, diagram, for_ever
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import confirm
-from model_check.behaviour.wording import first_line
+from model_check.behaviour.wording import summary_of
 from model_check.explore.refine import refused_images
 from spec.language import Protocol, State, ir
 from spec.language.types import RecordType, SetType
@@ -27,16 +29,21 @@ _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_n
 
 
 def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
-    """The HTML page of a trace. The trace must be a behaviour of the protocol whose end violates the property that it names.
+    """The HTML page of a trace.
 
-    `reason` explains an error at the end that is not a violated property: `verdict`, `name`, `doc` (a sentence) and `values` (lines).
+    The trace must be a behaviour of the protocol whose end violates the property that it names.
+
+    `reason` explains an error at the end that is not a violated property: `verdict`, `name`, `doc`
+    (a sentence) and `values` (lines).
     """
     shown = diagram(protocol, trace)
     return _page(_data(protocol, trace, shown), shown, reason)
 
 
 def write_recording(recording: Recording) -> str:
-    """The HTML page of an implementation's run: its events beside the steps of the spec, then the divergence."""
+    """The HTML page of an implementation's run: its events beside the steps of the spec, then the
+    divergence.
+    """
     shown, end = diagram(recording.protocol, recording.trace), recording.divergence
     reason: Json = None
     if end is not None:
@@ -71,7 +78,10 @@ def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[
 
 
 def _data(protocol: Protocol, trace: Trace, shown: Diagram) -> dict[str, Json]:
-    """The data of the page. Each state has only what its step changed, so that a long run stays small."""
+    """The data of the page.
+
+    Each state has only what its step changed, so that a long run stays small.
+    """
     calls = ["", *(str(step) for step, _ in trace.steps)]
     before = (None, *trace.states)
     rows: list[Json] = [
@@ -93,7 +103,10 @@ def _data(protocol: Protocol, trace: Trace, shown: Diagram) -> dict[str, Json]:
 
 
 def _reason(protocol: Protocol, trace: Trace) -> Json:
-    """The property that the end of the trace violates, and the values that show it. None if there is no violation."""
+    """The property that the end of the trace violates, and the values that show it.
+
+    None if there is no violation.
+    """
     if not trace.violates:
         return None
     mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
@@ -104,7 +117,7 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
     _, found = confirm(protocol, trace.violates, trace)
     return {
         "name": found.property,
-        "doc": first_line(found.doc)
+        "doc": summary_of(found.doc)
         + (
             "" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."
         ),
@@ -116,7 +129,9 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
 
 
 def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -> Json:
-    """The last step, or the initial state, as seen in the abstract protocol, which does not allow it."""
+    """The last step, or the initial state, as seen in the abstract protocol, which does not allow
+    it.
+    """
     name = f"refinement of {abstract}"
     if not trace.steps:
         return {
@@ -134,7 +149,10 @@ def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -
 
 
 def _variable(variable: ir.Variable, value: Any) -> Json:
-    """A variable's name and meaning. For a map, also the names of its keys: one list for each key sort."""
+    """A variable's name and meaning.
+
+    For a map, also the names of its keys: one list for each key sort.
+    """
     keys = (
         [key if isinstance(key, tuple) else (key,) for key, _ in value.items()]
         if _is_table(value)
@@ -158,7 +176,9 @@ def _has_members(variable: ir.Variable) -> bool:
 
 
 def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Iterator[Json]:
-    """The differences between two states: `[variable, entry, value]`, for a set `[variable, 0, added, removed]`. Without `before`, the whole state."""
+    """The differences between two states: `[variable, entry, value]`, for a set
+    `[variable, 0, added, removed]`. Without `before`, the whole state.
+    """
     for number, variable in enumerate(protocol.variables):
         new = after[variable.name]
         old = None if before is None else before[variable.name]

@@ -1,4 +1,7 @@
-"""The report of `ionian prove`: what is proved and assumed. For an open obligation, a step in a small cluster shows why it is open."""
+"""The report of `ionian prove`: what is proved and assumed.
+
+For an open obligation, a step in a small cluster shows why it is open.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from ionian.report.check import print_verdict, put
 from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
-from model_check.behaviour.wording import counted, duration, number
+from model_check.behaviour.wording import counted, duration, number, summary_of
 from model_check.explore.cross_check import Refutation
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
@@ -35,11 +38,17 @@ _SLOWEST, _LISTED = 3, 8
 
 
 def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
-    """Print the report of a proof. `stats` adds the table of obligations and the solver's figures."""
+    """Print the report of a proof.
+
+    `stats` adds the table of obligations and the solver's figures.
+    """
     out.print(Text(proof.protocol.ir.name, style="bold"))
     if stats and proof.outcomes:
         _print_stats(out, proof)
-    done = f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} obligations proved"
+    done = (
+        f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} "
+        "obligations proved"
+    )
     put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
     if proof.verdict == "proved":
         print_cross_check(out, proof.cross_check, stats)
@@ -102,7 +111,10 @@ def _print_extent(out: Console, proof: Proof) -> None:
 
 
 def _print_open(out: Console, proof: Proof) -> str:
-    """Print the open obligations, then a step of a small cluster that shows why. Returns the command that searches for the step's first state."""
+    """Print the open obligations, then a step of a small cluster that shows why.
+
+    Returns the command that searches for the step's first state.
+    """
     tried = [found for found in proof.open if found.result != "not tried"]
     for found in tried[:_LISTED]:
         put(out, f"open: {_what_is_open(proof, found)}", 0, style="yellow")
@@ -126,16 +138,20 @@ def _print_open(out: Console, proof: Proof) -> str:
         ):
             out.print()
             put(out, f"{name}  ({_place(stated[name].place)})", 0, style="bold")
-            put(out, first_sentence(stated[name].doc), 2)
+            put(out, summary_of(stated[name].doc), 2)
         return _run_without(proof.protocol, proof.without)
     return ""
 
 
 def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
-    """The command that shows what a removed rule prevents. Empty for a spec that is not shipped, and if no rule was removed."""
+    """The command that shows what a removed rule prevents.
+
+    Empty for a spec that is not shipped, and if no rule was removed.
+    """
     shipped = protocol.__module__.removeprefix("proofs.")
     return (
-        f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule {min(without)}"
+        f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule "
+        f"{min(without)}"
         if without and shipped != protocol.__module__
         else ""
     )
@@ -146,7 +162,10 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
     action, lemma = found.obligation.action, found.obligation.lemma
     mapping = next((m for m in proof.protocol.ir.refinements if m.name == lemma), None)
     if lemma == DEFINED:
-        what = f"{'a property' if action == IMPLICATION else action} evaluates an undefined expression; add a guard or a lemma"
+        what = (
+            f"{'a property' if action == IMPLICATION else action} evaluates an undefined "
+            "expression; add a guard or a lemma"
+        )
     elif mapping is not None:
         abstract = mapping.target.__name__
         what = (
@@ -180,7 +199,10 @@ def _print_small_step(
     obligation: Obligation,
     step: SmallStep,
 ) -> str:
-    """Print a counterexample to induction. Returns the next command: it shows a run that goes wrong, or searches for the first state."""
+    """Print a counterexample to induction.
+
+    Returns the next command: it shows a run that goes wrong, or searches for the first state.
+    """
     found = step.counterexample(protocol, without)
     word = (
         f"{obligation.action} does not preserve" if found.steps else "This state does not satisfy"
@@ -199,7 +221,10 @@ def _print_small_step(
     sizes = "".join(f" {scope_option(name, protocol)} {size}" for name, size in step.sizes.items())
     removed = "".join(f" --without {rule}" for rule in sorted(without))
     asked = "" if found.explanation is None else f" --property {obligation.lemma}"
-    return f"to see whether state 0 can be reached: ionian induct {_reference(protocol)}{sizes}{removed}{asked}"
+    return (
+        "to see whether state 0 can be reached: "
+        f"ionian induct {_reference(protocol)}{sizes}{removed}{asked}"
+    )
 
 
 def _meaning(proof: Proof) -> str:
@@ -230,12 +255,18 @@ def _why_refuted(proof: Proof, found: Refutation) -> str:
 
 
 def _what_stays_open(proof: Proof) -> str:
-    """The number of open obligations. If a selected lemma only needs a lemma that is open: their names."""
+    """The number of open obligations.
+
+    If a selected lemma only needs a lemma that is open: their names.
+    """
     unproved = dict.fromkeys(f.obligation.lemma for f in proof.open)
     selected = proof.selection.lemmas
     if not selected or DEFINED in unproved or not unproved.keys().isdisjoint(selected):
         return f"{counted(len(proof.open), 'obligation')} open"
-    return f"{' and '.join(selected)} would follow from other lemmas, but {' and '.join(unproved)} {'is' if len(unproved) == 1 else 'are'} not proved"
+    return (
+        f"{' and '.join(selected)} would follow from other lemmas, but {' and '.join(unproved)} "
+        f"{'is' if len(unproved) == 1 else 'are'} not proved"
+    )
 
 
 def _part(proof: Proof) -> str:
@@ -246,7 +277,10 @@ def _part(proof: Proof) -> str:
         [f"step of {' or '.join(steps)}"] if steps else []
     )
     if not subjects:
-        return f"{' and '.join(proof.selection.lemmas) or 'every theorem'} follows from the lemmas, which were not checked"
+        return (
+            f"{' and '.join(proof.selection.lemmas) or 'every theorem'} follows from the lemmas, "
+            "which were not checked"
+        )
     return (
         f"no {' and no '.join(subjects)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
     )
@@ -256,16 +290,14 @@ def _place(place: ir.Place) -> str:
     return shown_place(place.file, place.line)
 
 
-def first_sentence(doc: str) -> str:
-    """The first sentence of a docstring, on one line."""
-    return " ".join(doc.partition("\n\n")[0].split())
-
-
 # --- The tables behind the verdict
 
 
 def _print_stats(out: Console, proof: Proof) -> None:
-    """Print the table of obligations, with one line for each lemma and one column for each action. Then the solver's figures."""
+    """Print the table of obligations, with one line for each lemma and one column for each action.
+
+    Then the solver's figures.
+    """
     results = {(f.obligation.action, f.obligation.lemma): f.result for f in proof.outcomes}
     actions, lemmas = (
         dict.fromkeys(action for action, _ in results),
@@ -298,7 +330,8 @@ def _print_stats(out: Console, proof: Proof) -> None:
     queries = sum(len(f.support) for f in proof.outcomes if f.discharged)
     put(
         out,
-        f"{number(queries)} queries proved; seed {proof.limits.seed}, at most {proof.limits.timeout:g} s for each",
+        f"{number(queries)} queries proved; seed {proof.limits.seed}, "
+        f"at most {proof.limits.timeout:g} s for each",
         0,
     )
     slowest = sorted(

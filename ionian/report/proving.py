@@ -1,7 +1,8 @@
 """`prove(MyProof)`, `assert_proved(MyProof)` and `prove_impl("raft")`, for tests of your own.
 
 The solver runs in the caller's process. So it proves the very class that it is given, also one
-that no other process could import. Z3 is imported at the first call: a spec's `import *` stays quick.
+that no other process could import. Z3 is imported at the first call: a spec's `import *` stays
+quick.
 """
 
 from __future__ import annotations
@@ -48,7 +49,10 @@ class ProofResult(Judged):
 
     @property
     def open(self) -> list[Obligation]:
-        """The obligations that are not proved. Each has the name of its `action` and its `lemma`."""
+        """The obligations that are not proved.
+
+        Each has the name of its `action` and its `lemma`.
+        """
         return [outcome.obligation for outcome in self.proof.open]
 
     def to_json(self) -> dict[str, Any]:

@@ -1,4 +1,7 @@
-"""A recorded run of an implementation beside the steps of its spec, up to the divergence. Pages show it, and ITF files hold it."""
+"""A recorded run of an implementation beside the steps of its spec, up to the divergence.
+
+Pages show it, and ITF files hold it.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,9 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Event:
-    """What an implementation did: its place in the record (`line 7`), a few words, and all that the record says."""
+    """What an implementation did: its place in the record (`line 7`), a few words, and all that the
+    record says.
+    """
 
     place: str
     summary: str
@@ -30,7 +35,10 @@ class Event:
 
 @dataclass(frozen=True)
 class Divergence:
-    """The first event that the spec does not allow. Each of `values` has a name, the value in the spec, and the value in the implementation."""
+    """The first event that the spec does not allow.
+
+    Each of `values` has a name, the value in the spec, and the value in the implementation.
+    """
 
     event: Event
     reason: str
@@ -66,14 +74,20 @@ class Recording:
         return self.trace.origin.protocol
 
     def beside(self) -> list[str]:
-        """What stands beside each step in the lanes. An event that causes several steps is named once."""
+        """What stands beside each step in the lanes.
+
+        An event that causes several steps is named once.
+        """
         return [
             "" if event == before else f"{event.place}: {event.summary}"
             for before, event in zip((None, *self.events), self.events, strict=False)
         ]
 
     def to_itf(self) -> str:
-        """The text of an ITF file. It repeats the whole state for each step, so it has fewer steps if the logs are long."""
+        """The text of an ITF file.
+
+        It repeats the whole state for each step, so it has fewer steps if the logs are long.
+        """
         room = _LARGEST_ITF // len(json.dumps(itf.encode_state(self.trace.states[-1])))
         first = max(0, len(self.trace.steps) - room)
         events, divergence = (

@@ -1,4 +1,7 @@
-"""`assert_holds(MyProtocol, Scope(node=3))`, for tests of your own protocols. A failure prints the counterexample."""
+"""`assert_holds(MyProtocol, Scope(node=3))`, for tests of your own protocols.
+
+A failure prints the counterexample.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +24,11 @@ def assert_holds(
 ) -> Result:
     """Check a protocol (a class at a scope, or an instance) and return the result.
 
-    `options` are those of `check`. Raises AssertionError with the whole report if a property is violated, if the search did not finish, or if the
-    search reached too little: a witness was not reached, an action was never possible because of the scope, the first condition of a
-    `@leads_to` was never true, or unread history ended a run before a violation. `unreached` names those for which this is fine.
+    `options` are those of `check`. Raises AssertionError with the whole report if a property is
+    violated, if the search did not finish, or if the search reached too little: a witness was not
+    reached, an action was never possible because of the scope, the first condition of a `@leads_to`
+    was never true, or unread history ended a run before a violation. `unreached` names those for
+    which this is fine.
     """
     __tracebackhide__ = True
     protocol = searchable(spec, scope)

@@ -1,4 +1,6 @@
-"""The report of `ionian trace validate`: the invalid line, what the node did wrong, the rule of Raft, then the verdict."""
+"""The report of `ionian trace validate`: the invalid line, what the node did wrong, the rule of
+Raft, then the verdict.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +38,9 @@ _MOST_ENTRIES, _LINES_SHOWN, _NUMBERS_SHOWN = 5, 4, 8
 
 
 def print_trace_result(out: Console, result: Result) -> None:
-    """Print the report on one trace: first the reason, then the verdict, then the next useful command."""
+    """Print the report on one trace: first the reason, then the verdict, then the next useful
+    command.
+    """
     at, took = result.invalid_line, duration(result.seconds)
     if at is None:
         _print_valid(out, result, took)
@@ -45,7 +49,10 @@ def print_trace_result(out: Console, result: Result) -> None:
         _print_kinds(out, result, took)
         return
     _print_invalid_line(out, result, at)
-    where = f"at line {at.line} of {result.file}, after {counted(result.valid_events, 'valid event')} ({took})"
+    where = (
+        f"at line {at.line} of {result.file}, after {counted(result.valid_events, 'valid event')} "
+        f"({took})"
+    )
     print_verdict_on_file(
         out,
         result.verdict,
@@ -78,7 +85,10 @@ def _print_next(out: Console, advice: tuple[str, str] | None) -> None:
 
 def _monitor_line(report: MonitorReport, caveats: Sequence[Caveat]) -> str:
     """What a quiet safety monitor has seen, and what not."""
-    seen = f"monitor: safe with {counted(report.leaders, 'leader')}, up to commit index {report.commit_index:,}"
+    seen = (
+        f"monitor: safe with {counted(report.leaders, 'leader')}, up to commit index "
+        f"{report.commit_index:,}"
+    )
     return "; ".join([seen, *(str(caveat) for caveat in caveats if caveat.what == NOT_SEEN)])
 
 
@@ -103,7 +113,10 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
         put(out, f"line {first.line}{others}", 2)
         out.print()
     _print_harm(out, result)
-    found = f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in {result.file} ({took})"
+    found = (
+        f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in "
+        f"{result.file} ({took})"
+    )
     print_verdict_on_file(out, result.verdict, found)
     print_file_caveats(out, result.caveats)
     if not result.is_document:
@@ -153,7 +166,8 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
     if at.state:
         put(
             out,
-            f"state of {at.node} before: {', '.join(f'{name} {value}' for name, value in at.state)}",
+            f"state of {at.node} before: "
+            f"{', '.join(f'{name} {value}' for name, value in at.state)}",
             2,
         )
     if NOT_ALL_TRIED in result.caveats:
@@ -162,7 +176,9 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
 
 
 def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
-    """The next useful command: a run that breaks the cluster without the rule, or the node's lines before this one."""
+    """The next useful command: a run that breaks the cluster without the rule, or the node's lines
+    before this one.
+    """
     rule = next((name for _, name in Raft.ir.rules if NAMED[name] == at.reason.rule), None)
     if rule is not None:
         return "see what goes wrong without this rule", f'ionian break raft --rule "{rule}"'
@@ -177,7 +193,10 @@ def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
 
 
 def recording_of(result: Result) -> Recording:
-    """The last lines of a trace beside the steps of the spec. The trace must have been checked with `most_steps`."""
+    """The last lines of a trace beside the steps of the spec.
+
+    The trace must have been checked with `most_steps`.
+    """
     trace, at = result.behaviour, result.invalid_line
     assert trace is not None, "the checker made the behaviour"
     events = {
@@ -205,7 +224,10 @@ def recording_of(result: Result) -> Recording:
         )
     subject = "; ".join([subject, *map(labelled, _own_caveats(result))])
     if result.left_out:
-        subject += f"; the spec's logs and indexes leave out {result.left_out:,} entries that no line shows"
+        subject += (
+            f"; the spec's logs and indexes leave out {result.left_out:,} entries that "
+            "no line shows"
+        )
     names = {f"n{i}": name for i, name in enumerate(result.nodes, start=1)}
     return Recording(
         result.verdict.upper(),

@@ -1,4 +1,6 @@
-"""The report of `ionian prove --why`: a step that goes wrong, then the lemma's place in the proof."""
+"""The report of `ionian prove --why`: a step that goes wrong, then the lemma's place in
+the proof.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +46,8 @@ def print_why(out: Console, found: Why) -> None:
     elif found.from_ledger:
         put(
             out,
-            f"The lists are from {ledger_of(found.protocol).name}. Without --why, Z3 checks the proof.",
+            f"The lists are from {ledger_of(found.protocol).name}. "
+            "Without --why, Z3 checks the proof.",
             0,
             style="dim",
         )
@@ -139,10 +142,16 @@ def _heading(found: Confirmed) -> str:
         missing, *theorems = question.lost
         missing += f" (and so without {listed(theorems)})" if theorems else ""
     if goal == DEFINED:
-        return f"Without {missing}, {'a property' if action == IMPLICATION else action} evaluates an undefined expression:"
+        return (
+            f"Without {missing}, {'a property' if action == IMPLICATION else action} evaluates an "
+            "undefined expression:"
+        )
     for mapping in found.cluster.ir.refinements:
         if mapping.name == goal:
-            return f"Without {missing}, {action} takes a step that {mapping.target.__name__} does not have:"
+            return (
+                f"Without {missing}, {action} takes a step that {mapping.target.__name__} "
+                "does not have:"
+            )
     if action == IMPLICATION:
         return f"Without {missing}, {goal} does not follow:"
     return f"Without {missing}, {action} breaks {goal}:"

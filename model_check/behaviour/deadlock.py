@@ -11,7 +11,9 @@ from spec.language.errors import LeavesScope
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:
-    """Whether no step is possible in a state, not even in a larger scope, and the spec does not say that it may end there."""
+    """Whether no step is possible in a state, not even in a larger scope, and the spec does not say
+    that it may end there.
+    """
     if may_end(protocol, state):
         return False
     leaving = set()
@@ -26,7 +28,10 @@ def is_deadlock(protocol: Protocol, state: State) -> bool:
 def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
     """Why no action is possible in a state."""
     place = shown_place(protocol.ir.place.file, protocol.ir.place.line)
-    doc = "Nothing can happen any more. If the protocol may end like this, say so with @may_end, or check with --no-deadlock (in Python: deadlock=False)."
+    doc = (
+        "Nothing can happen any more. If the protocol may end like this, say so with @may_end, "
+        "or check with --no-deadlock (in Python: deadlock=False)."
+    )
     return Explanation(
         DEADLOCK,
         doc,
@@ -39,7 +44,10 @@ def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
 
 
 def _need(protocol: Protocol, state: State, action: ir.Action) -> tuple[str, str]:
-    """A step of an action, and what it needs. Of several steps, the one that gets furthest in the text."""
+    """A step of an action, and what it needs.
+
+    Of several steps, the one that gets furthest in the text.
+    """
     refusals = [
         refusal(with_room(protocol, state, step), state, step)
         for step in protocol.choices(action, state)

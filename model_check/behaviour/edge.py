@@ -87,7 +87,10 @@ def _unrefused(
 
 
 def _with_new_keys(larger: Protocol, action: ir.Action, state: State) -> State:
-    """The state in a larger scope. Entries that no step can have changed are as `init` sets them."""
+    """The state in a larger scope.
+
+    Entries that no step can have changed are as `init` sets them.
+    """
     passed = sorts_passed(action)
     maps = {v.name for v in larger.ir.variables if passed.intersection(v.keys)}
     if not maps or larger.ir.init.parameters:

@@ -9,7 +9,10 @@ from spec.language import Step, ir
 
 
 def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None]]:
-    """All writes, also those in called procedures. Each has the variable and the name of its first key."""
+    """All writes, also those in called procedures.
+
+    Each has the variable and the name of its first key.
+    """
     for item in (
         item for statement in statements for item in ir.walk(statement, into_helpers=False)
     ):
@@ -24,7 +27,8 @@ def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None
 
 
 def place_of_change(protocol: ir.ProtocolIR, steps: Sequence[Step], variable: str) -> str:
-    """The place where the last step that changes a variable does so: the statement, or the part of the step if there are several.
+    """The place where the last step that changes a variable does so: the statement, or the part of
+    the step if there are several.
 
     Empty if no step changes it.
     """

@@ -22,7 +22,10 @@ class Instance:
     arguments: tuple[Any, ...]
 
     def truth(self, state: State) -> tuple[bool, bool]:
-        """Whether the premise is true in a state, and whether the predicate is. Only `@leads_to` has a premise."""
+        """Whether the premise is true in a state, and whether the predicate is.
+
+        Only `@leads_to` has a premise.
+        """
         activate(self.protocol.context)
         with guarded(self.protocol, f"property `{self.property.name}`", state):
             found = getattr(self.protocol.frame(state), self.property.name)(*self.arguments)
@@ -33,7 +36,9 @@ class Instance:
         )
 
     def wrong_for_ever(self, trace: Trace) -> State | None:
-        """A state of the loop in which the predicate is false, if the endless behaviour violates the property. Else None."""
+        """A state of the loop in which the predicate is false, if the endless behaviour violates
+        the property. Else None.
+        """
         if trace.loop is None or trace.states[trace.loop] != trace.states[-1]:
             return None
         states, loop = trace.states, trace.loop

@@ -1,6 +1,9 @@
-"""Evaluates a spec under CPython. An expression without a value becomes an error with its place, and types are checked.
+"""Evaluates a spec under CPython.
 
-All parts of the checker that run a spec's own methods use this module: exploring, replaying, simulating, explaining.
+An expression without a value becomes an error with its place, and types are checked.
+
+All parts of the checker that run a spec's own methods use this module: exploring, replaying,
+simulating, explaining.
 """
 
 from __future__ import annotations
@@ -48,13 +51,16 @@ from spec.language.values import SparseMap, Undefined, show
 _LANGUAGE = Path(spec.language.__file__).parent
 _OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values")
 """The folders whose lines an error of a spec never names."""
-# The exceptions that CPython raises if an expression has no value: a read past a sequence's end, a field of None, the greatest of no numbers.
+# The exceptions that CPython raises if an expression has no value: a read past a sequence's end, a
+# field of None, the greatest of no numbers.
 _UNDEFINED = (Undefined, AttributeError, TypeError, ValueError)
 
 
 @contextmanager
 def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Iterator[None]:
-    """If an expression of the spec has no value, raise SpecError with its place, what was evaluated, and the state."""
+    """If an expression of the spec has no value, raise SpecError with its place, what was
+    evaluated, and the state.
+    """
     try:
         yield
     except _UNDEFINED as error:
@@ -89,14 +95,19 @@ def _values_in(line: str, state: State | None) -> str:
 
 
 def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
-    """Like `Protocol.outcome`, but an expression without a value is reported with its step and place."""
+    """Like `Protocol.outcome`, but an expression without a value is reported with its step and
+    place.
+    """
     with guarded(protocol, step, state):
         return protocol.outcome(state, step)
 
 
 def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
-    """The step for each argument tuple of each action, in order, with the state after it, or with the reason why it is not enabled."""
-    # Like Protocol.successors, which leaves out disabled tuples and does not name a step without a value.
+    """The step for each argument tuple of each action, in order, with the state after it, or with
+    the reason why it is not enabled.
+    """
+    # Like Protocol.successors, which leaves out disabled tuples and does not name a step without a
+    # value.
     for act in protocol.ir.actions:
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = protocol.choices(act, state)
@@ -105,7 +116,9 @@ def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | N
 
 
 def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]:
-    """Like `Protocol.successors`, but an expression without a value is reported with its step and place."""
+    """Like `Protocol.successors`, but an expression without a value is reported with its step and
+    place.
+    """
     return ((step, after) for step, after in attempts(protocol, state) if isinstance(after, State))
 
 
@@ -134,7 +147,10 @@ BOUNDLESS = sys.maxsize // 2
 
 
 def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:
-    """Whether a value has the right class and lies within the scope. `sizes` has the sort sizes by class."""
+    """Whether a value has the right class and lies within the scope.
+
+    `sizes` has the sort sizes by class.
+    """
     match type_:
         case BoolType():
             return isinstance(value, bool)
@@ -210,10 +226,14 @@ def may_end(protocol: Protocol, state: State) -> bool:
 
 
 DEADLOCK = "deadlock"
-"""The violation that every protocol can have: in a reachable state no step is possible, and neither the scope nor the spec (`@may_end`) says why."""
+"""The violation that every protocol can have: in a reachable state no step is possible, and neither
+the scope nor the spec (`@may_end`) says why.
+"""
 
 TYPE_INVARIANT = "type_invariant"
-"""The invariant that every protocol has: each variable holds a value of its type within the scope."""
+"""The invariant that every protocol has: each variable holds a value of its type within
+the scope.
+"""
 
 
 def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refinement]:
@@ -225,7 +245,10 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
     target: type[Protocol] = mapping.target
     names = target.scope_names()
     for name in (name for name in names if name not in protocol.scope.sizes):
-        message = f"the scope of {target.ir.name} has `{name}`, and that of {protocol.ir.name} does not; use the same sorts and constants in both"
+        message = (
+            f"the scope of {target.ir.name} has `{name}`, and that of {protocol.ir.name} does not; "
+            "use the same sorts and constants in both"
+        )
         raise SpecError(message, mapping.place.file, mapping.place.line, mapping.place.column)
     _refuse_other_sorts(protocol, mapping)
     systems = {name: system for name, system in protocol.quorum_systems.items() if name in names}

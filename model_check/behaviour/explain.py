@@ -1,7 +1,8 @@
 """Explains why a property is false: the conjunct that fails, and the values that falsify it.
 
-CPython evaluates the property's own source, part by part. A false `and` is narrowed to its first false operand, a false `all` to the first
-values of its variables that falsify it, and the call of a helper to the helper's body.
+CPython evaluates the property's own source, part by part. A false `and` is narrowed to its first
+false operand, a false `all` to the first values of its variables that falsify it, and the call of a
+helper to the helper's body.
 """
 
 from __future__ import annotations
@@ -26,7 +27,9 @@ from spec.language.values import Undefined, show, sort_key
 
 @dataclass(frozen=True)
 class Explanation:
-    """A violated property: its meaning, the conjunct that fails with its place, the conditions under which it must hold, and the values."""
+    """A violated property: its meaning, the conjunct that fails with its place, the conditions
+    under which it must hold, and the values.
+    """
 
     property: str
     doc: str
@@ -57,7 +60,9 @@ class Focus:
     defined: Mapping[str, ast.expr] = field(default_factory=dict)
     """The expressions that were assigned to locals."""
     denied: str = ""
-    """The outermost helper that was found to be false, in words: its docstring after "Whether", with the arguments filled in."""
+    """The outermost helper that was found to be false, in words: its docstring after "Whether",
+    with the arguments filled in.
+    """
     is_negated: bool = False
     """Whether the part stands under `not`, and so is true where the whole is false."""
 
@@ -68,7 +73,10 @@ class Focus:
         return f"not ({text})" if self.is_negated else text
 
     def can_evaluate(self, part: ast.expr) -> bool:
-        """Whether a part has a value here. In `any(self.on[s] for s in Switch)`, `self.on[s]` has none."""
+        """Whether a part has a value here.
+
+        In `any(self.on[s] for s in Switch)`, `self.on[s]` has none.
+        """
         return not any(isinstance(n, ast.Name) and n.id in self._inner for n in parts_of(part))
 
     @cached_property
@@ -85,7 +93,9 @@ def explain(
     *,
     arguments: tuple[Any, ...] = (),
 ) -> Explanation:
-    """Why a property (or the type invariant) is false in a state, or for the step from `state` to `after`."""
+    """Why a property (or the type invariant) is false in a state, or for the step from `state` to
+    `after`.
+    """
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
     activate(protocol.context)
@@ -148,7 +158,10 @@ def text_of(node: ast.expr, file: str) -> str:
 
 
 def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
-    """The expression that a method returns, with its parameters and locals bound. None if the method does more than that."""
+    """The expression that a method returns, with its parameters and locals bound.
+
+    None if the method does more than that.
+    """
     method = reading_of(cls).methods.get(name)
     if method is None:
         return None
@@ -234,7 +247,9 @@ def narrow(focus: Focus, value: bool) -> Focus:
 
 
 def condition_of(focus: Focus) -> Focus:
-    """The condition behind a false guard: without `or not in_force("rule")`, and in the helper that it calls. All rules must be in force."""
+    """The condition behind a false guard: without `or not in_force("rule")`, and in the helper that
+    it calls. All rules must be in force.
+    """
     match focus.node:
         case ast.BoolOp(op=ast.Or(), values=operands) if rest := [
             o for o in operands if "in_force(" not in ast.unparse(o)
@@ -255,7 +270,9 @@ def condition_of(focus: Focus) -> Focus:
 
 
 def _in_words(body: Focus, doc: str) -> str:
-    """What a helper says of its arguments, from its docstring: `Whether node n has voted (section 5.2).` is "n1 has voted"."""
+    """What a helper says of its arguments, from its docstring:
+    `Whether node n has voted (section 5.2).` is "n1 has voted".
+    """
     says = re.sub(r"\s+", " ", doc.partition("\n\n")[0]).removesuffix(".")
     if not says.startswith("Whether "):
         return ""
@@ -280,14 +297,17 @@ def _targets(loop: ast.comprehension) -> list[str]:
 
 
 def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
-    """The focus with each binding of a comprehension's variables that passes its filters, in order."""
+    """The focus with each binding of a comprehension's variables that passes its filters,
+    in order.
+    """
     if not generators:
         yield focus
         return
     generator, *rest = generators
     names, over = _targets(generator), evaluate(generator.iter, focus.names)
     given = (*focus.given, *(text_of(test, focus.file) for test in generator.ifs))
-    # Take sets in the order of their elements, not of their hashes. Then the explanation is the same every time.
+    # Take sets in the order of their elements, not of their hashes. Then the explanation is the
+    # same every time.
     for element in sorted(over, key=sort_key) if isinstance(over, frozenset | set) else over:
         parts = element if isinstance(generator.target, ast.Tuple) else (element,)
         known = {**focus.names, **dict(zip(names, parts, strict=True))}
@@ -297,7 +317,9 @@ def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Foc
 
 
 def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
-    """The bound names in the order of their binding, then the parts of the state that the focus reads."""
+    """The bound names in the order of their binding, then the parts of the state that the focus
+    reads.
+    """
     found = {name: show(focus.names[name]) for name in focus.bound}
     # Of a log, show the entry that is read, not the whole log.
     elements = {id(n.value): n for n in ast.walk(focus.node) if isinstance(n, ast.Subscript)}

@@ -12,7 +12,10 @@ from spec.language import IonianError
 
 @contextmanager
 def _draft(path: Path) -> Iterator[Path]:
-    """A place for the unfinished file, in a temporary folder beside it. An OSError becomes an IonianError."""
+    """A place for the unfinished file, in a temporary folder beside it.
+
+    An OSError becomes an IonianError.
+    """
     try:
         if path.is_dir():
             raise IonianError(f"{path} cannot be written: it is a folder")

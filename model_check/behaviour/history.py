@@ -1,19 +1,25 @@
-"""Takes unread history variables out of a protocol, so that they do not multiply the states of a search.
+"""Takes unread history variables out of a protocol, so that they do not multiply the states of a
+search.
 
-No guard and no other variable reads history. So if no checked property reads a history variable either, a search can run the protocol *without* it:
-without the variable, and without the statements that update it. The engines and the export to TLA+ get this smaller protocol, and know nothing more.
+No guard and no other variable reads history. So if no checked property reads a history variable
+either, a search can run the protocol *without* it: without the variable, and without the statements
+that update it. The engines and the export to TLA+ get this smaller protocol, and know nothing more.
 
-**No behaviour is lost.** Each behaviour of the whole protocol is one of the smaller protocol, step by step. The smaller one may have more, because
-`self.count += 1` no longer ends at the edge of the scope. So a property that holds there also holds with the history, however long that grows.
+**No behaviour is lost.** Each behaviour of the whole protocol is one of the smaller protocol, step
+by step. The smaller one may have more, because `self.count += 1` no longer ends at the edge of the
+scope. So a property that holds there also holds with the history, however long that grows.
 
-**A counterexample gets its history back** (`with_history`): CPython takes the same steps in the whole protocol. This fails if the history leaves the
-scope on the way. Perhaps the author means that bound ("at most two crashes"), perhaps not. So `model_check/explore/check.py` searches again with
+**A counterexample gets its history back** (`with_history`): CPython takes the same steps in the
+whole protocol. This fails if the history leaves the scope on the way. Perhaps the author means that
+bound ("at most two crashes"), perhaps not. So `model_check/explore/check.py` searches again with
 all history. If nothing is violated then, the verdict says which property needs the bound.
 
-**Fairness** is that of the smaller protocol: a step that changes only ignored history is a stutter. TLA+ has the same rule for auxiliary variables
-(Lamport and Merz, "Auxiliary variables in TLA+", 2017). A loop is repeated until its history repeats, too.
+**Fairness** is that of the smaller protocol: a step that changes only ignored history is a stutter.
+TLA+ has the same rule for auxiliary variables (Lamport and Merz, "Auxiliary variables in TLA+",
+2017). A loop is repeated until its history repeats, too.
 
-**What is given up.** The updates of ignored history are not evaluated, so a search does not notice if one has no value.
+**What is given up.** The updates of ignored history are not evaluated, so a search does not notice
+if one has no value.
 """
 
 from __future__ import annotations
@@ -36,7 +42,9 @@ from spec.language.live.reading import reading_of
 def unread_history(
     protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement
 ) -> tuple[str, ...]:
-    """The history variables on which neither these properties and mappings depend, nor any other variable or guard."""
+    """The history variables on which neither these properties and mappings depend, nor any other
+    variable or guard.
+    """
     needed = {v.name for v in protocol.variables if v.kind != "history"}.union(
         *map(_needs, checked)
     )
@@ -54,7 +62,9 @@ def unread_history(
 
 
 def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
-    """The protocol without some of its `unread_history`, and without the properties that read it."""
+    """The protocol without some of its `unread_history`, and without the properties that
+    read it.
+    """
     if not ignored:
         return protocol
     cls, whole = type(protocol), protocol.ir
@@ -89,7 +99,10 @@ def projected(state: State, smaller: Protocol) -> State:
 
 
 def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) -> Trace | None:
-    """The steps of a trace in the whole protocol, after a prefix if there is one. None if the history leaves the scope."""
+    """The steps of a trace in the whole protocol, after a prefix if there is one.
+
+    None if the history leaves the scope.
+    """
     if prefix is None:
         with guarded(protocol, "init", None):
             initial = next(
@@ -135,7 +148,10 @@ def _needs(node: object) -> set[str]:
 def _statements(
     body: tuple[ir.Statement, ...], names: dict[str, set[str]]
 ) -> Iterator[tuple[ir.Statement, set[str]]]:
-    """All statements, also inner ones. Each has the variables that its own expressions read, directly or through local `names`."""
+    """All statements, also inner ones.
+
+    Each has the variables that its own expressions read, directly or through local `names`.
+    """
     for statement in body:
         own = [part for part in ir.children(statement) if isinstance(part, ir.Expr)]
         used = (
@@ -181,7 +197,9 @@ def _without(node: Any, places: set[ir.Place]) -> Any:
 
 
 def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
-    """The same for CPython: a plain class with the methods of one of a spec's classes, in which `pass` replaces these statements."""
+    """The same for CPython: a plain class with the methods of one of a spec's classes, in which
+    `pass` replaces these statements.
+    """
     made = type(owner.__name__, (), {})
     for method in (found for found in reading_of(cls).definitions() if found.owner is owner):
         tree = copy.deepcopy(method.tree)

@@ -37,7 +37,10 @@ class BadLine(Exception):
 
 @contextmanager
 def at_its_place(path: Path) -> Iterator[str]:
-    """Turn BadLine and errors of reading into an InputError that names the file. Gives the file's name in a form that can be printed."""
+    """Turn BadLine and errors of reading into an InputError that names the file.
+
+    Gives the file's name in a form that can be printed.
+    """
     name = str(path).encode("utf-8", "backslashreplace").decode()
     try:
         yield name
@@ -75,7 +78,9 @@ def _decoder(parse_float: Callable[[str], object]) -> json.JSONDecoder:
 
 
 def strict_json(line: int, source: str, parse_float: Callable[[str], object] = float) -> Any:
-    """Like `json.loads`, but raises BadLine if a key appears twice, or if a number is NaN or infinite."""
+    """Like `json.loads`, but raises BadLine if a key appears twice, or if a number is NaN or
+    infinite.
+    """
     try:
         if source[:1] == "{":
             found, end = _decoder(parse_float).raw_decode(source)

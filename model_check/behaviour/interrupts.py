@@ -1,4 +1,6 @@
-"""Knows when an interrupt comes too late: the last search of a command has ended, and its result is being reported."""
+"""Knows when an interrupt comes too late: the last search of a command has ended, and its result is
+being reported.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,8 @@ class Report:
     """The report of a command's result.
 
     Attributes:
-        follows: Whether the command has only its result to report after the search. The command sets this before the search.
+        follows: Whether the command has only its result to report after the search. The command
+            sets this before the search.
     """
 
     def __init__(self) -> None:

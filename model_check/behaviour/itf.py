@@ -2,10 +2,12 @@
 
 How values are written:
 
-- An element of an unordered sort, or an enumeration member: a string. An element of an ordered sort: `#bigint`.
+- An element of an unordered sort, or an enumeration member: a string. An element of an ordered
+  sort: `#bigint`.
 - A record: an object with a `tag` that names the record. None: the object `{"tag": "None"}`.
 - A map: `#map`. A tuple of keys: `#tup`. A sequence: a list.
-- A map with too many keys to list: `{"tag": "SparseMap", "default": ..., "entries": {"#map": ...}}`.
+- A map with too many keys to list: `{"tag": "SparseMap", "default": ..., "entries": {"#map":
+  ...}}`.
 - A set: `#set`, in the order of the spec language, so that equal traces are equal files.
 - A window: with its first position, `{"tag": "Window", "after": ..., "entries": [...]}`.
 """
@@ -93,7 +95,10 @@ def encode_state(state: State, bigint: bool = True) -> dict[str, Json]:
 
 
 def decode(protocol: Protocol, type_: Type, data: Json) -> Any:
-    """The value of a type, read from ITF. Raises TraceError if the data are not such a value within the scope."""
+    """The value of a type, read from ITF.
+
+    Raises TraceError if the data are not such a value within the scope.
+    """
     try:
         value = _decode(type_, data)
         fits = in_scope(type_, value, protocol.context.sizes)
@@ -176,7 +181,10 @@ def _decode_map(type_: MapType, data: Any) -> Map[Any, Any]:
 
 
 def write(trace: Trace, recording: Json = None) -> str:
-    """The text of a trace's file, with one line for each state. `recording` says what an implementation did in these steps."""
+    """The text of a trace's file, with one line for each state.
+
+    `recording` says what an implementation did in these steps.
+    """
     header: dict[str, Json] = {**trace.origin.to_json(), "property": trace.violates}
     states: list[Json] = [{"#meta": {"index": 0}, **encode_state(trace.initial)}]
     for number, (step, state) in enumerate(trace.steps, start=1):
@@ -214,7 +222,10 @@ class Document:
 
 
 def parse(text: str) -> Document:
-    """Read the document in a file's text. Raises TraceError if it is not an ITF trace written by Ionian."""
+    """Read the document in a file's text.
+
+    Raises TraceError if it is not an ITF trace written by Ionian.
+    """
     try:
         data = json.loads(text)
         header = data["#meta"]["ionian"]
@@ -251,12 +262,16 @@ def parse(text: str) -> Document:
         raise TraceError("not a trace: its values are nested too deeply") from None
     except (KeyError, TypeError, ValueError, AttributeError, IndexError):
         raise TraceError(
-            "not a trace that Ionian wrote: it needs `states`, and spec, scope, without, quorums and property in `#meta`.`ionian`"
+            "not a trace that Ionian wrote: it needs `states`, and spec, scope, without, "
+            "quorums and property in `#meta`.`ionian`"
         ) from None
 
 
 def read(document: Document, protocol: Protocol) -> Trace:
-    """Read the trace in a document as values of its protocol. Raises TraceError with the state that does not fit."""
+    """Read the trace in a document as values of its protocol.
+
+    Raises TraceError with the state that does not fit.
+    """
     states, steps = [], []
     for number, data in enumerate(document.states):
         try:
@@ -280,7 +295,10 @@ def read(document: Document, protocol: Protocol) -> Trace:
 
 
 def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
-    """Read a state from ITF. Raises TraceError if the data are not a state of the protocol within its scope."""
+    """Read a state from ITF.
+
+    Raises TraceError if the data are not a state of the protocol within its scope.
+    """
     names = tuple(v.name for v in protocol.ir.variables)
     missing = set(names) - set(data)
     data = {
@@ -289,7 +307,8 @@ def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
     }
     if set(data) - {"#meta"} != set(names):
         raise TraceError(
-            f"expected the variables of {protocol.ir.name}: {', '.join(names)}; got {', '.join(sorted(set(data) - {'#meta'}))}"
+            f"expected the variables of {protocol.ir.name}: {', '.join(names)}; "
+            f"got {', '.join(sorted(set(data) - {'#meta'}))}"
         )
     return State(
         names, tuple(decode(protocol, v.type, data[v.name]) for v in protocol.ir.variables)
@@ -297,15 +316,20 @@ def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
 
 
 def decode_step(protocol: Protocol, meta: Mapping[str, Any]) -> Step:
-    """Read a step from `action` and `arguments`. Raises TraceError if they are not a step of the protocol within its scope."""
+    """Read a step from `action` and `arguments`.
+
+    Raises TraceError if they are not a step of the protocol within its scope.
+    """
     name, given = meta["action"], meta["arguments"]
     if name not in {a.name for a in protocol.ir.actions}:
         raise TraceError(
-            f"{protocol.ir.name} has no action `{name}`; its actions are {', '.join(a.name for a in protocol.ir.actions)}"
+            f"{protocol.ir.name} has no action `{name}`; "
+            f"its actions are {', '.join(a.name for a in protocol.ir.actions)}"
         )
     parameters = protocol.ir.action(name).parameters
     if set(given) != {p.name for p in parameters}:
         raise TraceError(
-            f"`{name}` takes the arguments {', '.join(p.name for p in parameters) or '(none)'}; got {', '.join(given) or 'none'}"
+            f"`{name}` takes the arguments {', '.join(p.name for p in parameters) or '(none)'}; "
+            f"got {', '.join(given) or 'none'}"
         )
     return Step(name, tuple((p.name, decode(protocol, p.type, given[p.name])) for p in parameters))

@@ -1,7 +1,8 @@
 """A behaviour in lanes: one row for each step, one lane for each node.
 
-The lanes are the elements of one sort: the sort of the spec's `@lane` method or, without one, the sort that keys most variables. A cell
-sums up the state of one element. A caption says what happened. Both come from the spec, or are derived from its variables and steps.
+The lanes are the elements of one sort: the sort of the spec's `@lane` method or, without one, the
+sort that keys most variables. A cell sums up the state of one element. A caption says what
+happened. Both come from the spec, or are derived from its variables and steps.
 """
 
 from __future__ import annotations
@@ -33,8 +34,10 @@ class Row:
         caption: What happened, in words.
         cells: The state of each lane.
         acting: The lane in which the step happens; None if there is none.
-        sent: The number of the step that sent the message received here; None if no message is received.
-        note: How a removed rule would have forbidden or changed the step; empty if it would not have.
+        sent: The number of the step that sent the message received here; None if no message is
+            received.
+        note: How a removed rule would have forbidden or changed the step; empty if it would not
+            have.
     """
 
     number: int
@@ -47,7 +50,10 @@ class Row:
 
 @dataclass(frozen=True)
 class Diagram:
-    """A behaviour in lanes. `legend` explains how to read a cell; it is empty if cells need no explanation."""
+    """A behaviour in lanes.
+
+    `legend` explains how to read a cell; it is empty if cells need no explanation.
+    """
 
     lanes: tuple[str, ...]
     legend: str
@@ -61,7 +67,10 @@ class Diagram:
 
 
 def for_ever(loop: int, steps: int) -> str:
-    """How an endless behaviour goes on after its last step. After the step `loop`, its steps repeat."""
+    """How an endless behaviour goes on after its last step.
+
+    After the step `loop`, its steps repeat.
+    """
     return (
         "nothing happens any more"
         if loop == steps
@@ -169,8 +178,8 @@ class Lanes:
     def _parts(self, initial: State, state: State, element: Any) -> Iterator[str]:
         """The contents of an element's variables.
 
-        Enumerations are shown by their value. Other variables are shown by name if they differ from the initial state. If initial states vary, they
-        are always shown.
+        Enumerations are shown by their value. Other variables are shown by name if they differ from
+        the initial state. If initial states vary, they are always shown.
         """
         for variable in self.in_cells:
             value = state[variable.name][element]
@@ -210,7 +219,10 @@ class Lanes:
         return State(tuple(v.name for v in self.beside), tuple(state[v.name] for v in self.beside))
 
     def _sent(self, trace: Trace, number: int, step: Step) -> int | None:
-        """The number of the step that sent the message received by this one. None if it receives none, or one that left late, between two steps."""
+        """The number of the step that sent the message received by this one.
+
+        None if it receives none, or one that left late, between two steps.
+        """
         for binder, (_, value) in zip(
             self.protocol.ir.action(step.action).parameters, step.arguments, strict=True
         ):
@@ -238,7 +250,10 @@ def _users_code(place: ir.Place, what: str) -> Iterator[None]:
 
 
 def _sort_of_most(protocol: ir.ProtocolIR) -> SortType | None:
-    """The sort that keys most variables. Unordered sorts come first, then the first of equals. None if no sort keys a variable."""
+    """The sort that keys most variables.
+
+    Unordered sorts come first, then the first of equals. None if no sort keys a variable.
+    """
     keys = Counter(
         key
         for v in protocol.variables

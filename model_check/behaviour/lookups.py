@@ -1,7 +1,9 @@
-"""Rewrites the spec's methods so that they look up members of large sets by their fields instead of searching.
+"""Rewrites the spec's methods so that they look up members of large sets by their fields instead of
+searching.
 
-`any(m.ballot == b and ... for m in self.promises)` is false for every member with another ballot. So a run visits only
-`self.promises.where(("ballot",), b)`. The cost of a step then depends on the members that it needs, not on all messages ever sent.
+`any(m.ballot == b and ... for m in self.promises)` is false for every member with another ballot.
+So a run visits only `self.promises.where(("ballot",), b)`. The cost of a step then depends on the
+members that it needs, not on all messages ever sent.
 """
 
 from __future__ import annotations
@@ -26,7 +28,10 @@ class _Rewritten:
 @until_read_again
 @functools.cache
 def with_lookups(protocol: type[Protocol], sets: frozenset[str]) -> type:
-    """A subclass whose methods look up members of large sets by their fields. Returns the protocol itself if no method would change."""
+    """A subclass whose methods look up members of large sets by their fields.
+
+    Returns the protocol itself if no method would change.
+    """
     written = reading_of(protocol).methods
     trees = {name: method.tree for name, method in written.items()}
     methods = {}
@@ -48,7 +53,9 @@ class _Lookups(ast.NodeTransformer):
         self.sets, self.methods, self.count = sets, methods, 0
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
-        """Rewrite `any(...)` and `all(...)`: skip members that cannot change the result because of the first comparisons."""
+        """Rewrite `any(...)` and `all(...)`: skip members that cannot change the result because of
+        the first comparisons.
+        """
         self.generic_visit(node)
         match node:
             case ast.Call(
@@ -86,7 +93,8 @@ class _Lookups(ast.NodeTransformer):
     def _compared(
         self, test: ast.expr, wanted: bool, member: str, name: Callable[[str], str | None]
     ) -> Iterator[tuple[str, str] | None]:
-        """The parts of a test in order: a field with the name of the value that it must have, or None for any other part.
+        """The parts of a test in order: a field with the name of the value that it must have, or
+        None for any other part.
 
         Args:
             test: The test, or a part of it.

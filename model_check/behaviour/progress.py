@@ -1,6 +1,9 @@
-"""Shows progress while a command runs. A terminal has one line that disappears at the end; other outputs get a line every 30 seconds.
+"""Shows progress while a command runs.
 
-An engine names its present task with `doing`. A command uses `live` to show that task, or the engine's latest figures.
+A terminal has one line that disappears at the end; other outputs get a line every 30 seconds.
+
+An engine names its present task with `doing`. A command uses `live` to show that task, or the
+engine's latest figures.
 
 An engine calls `verdict_is_known` before it explains or shortens a violation. If that work is slow,
 `live` prints the verdict beside the progress. So the report itself never depends on the timing.
@@ -20,7 +23,9 @@ if TYPE_CHECKING:  # only commands that show something need them
     from rich.text import Text
 
 FIRST = 2.0
-"""Progress is shown only after this time since the start of the process, in seconds. Shorter runs print only their result."""
+"""Progress is shown only after this time since the start of the process, in seconds. Shorter runs
+print only their result.
+"""
 BRIEF = 0.3
 """Work that takes less than this, in seconds, is never shown."""
 BETWEEN = 30.0
@@ -77,7 +82,9 @@ def doing(task: str) -> Iterator[None]:
 def live(
     out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
 ) -> Iterator[Callable[[T], None]]:
-    """Show the progress of the body after the first second: its present task, else its latest figures, else `task`."""
+    """Show the progress of the body after the first second: its present task, else its latest
+    figures, else `task`.
+    """
     latest: list[T] = []
     outer = len(_tasks) + 1
 

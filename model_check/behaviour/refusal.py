@@ -1,4 +1,6 @@
-"""Explains why a given step is not enabled: the part of the guard that fails, and the values that make it false."""
+"""Explains why a given step is not enabled: the part of the guard that fails, and the values that
+make it false.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +49,8 @@ class Refusal:
         rule: The guard's safety rule; empty if it has none.
         given: The conditions under which the conjunct must hold (filters of a quantifier).
         values: Each part that the conjunct reads, with its value.
-        focus: The conjunct itself; None if an argument lies outside its domain or the step leaves the scope.
+        focus: The conjunct itself; None if an argument lies outside its domain or the step leaves
+            the scope.
     """
 
     step: Step
@@ -60,7 +63,8 @@ class Refusal:
 
 
 def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | None:
-    """The refusal of a step with an argument outside its parameter's domain; None if all arguments are within their domains.
+    """The refusal of a step with an argument outside its parameter's domain; None if all arguments
+    are within their domains.
 
     Raises TypeError if an argument has another type than its parameter.
     """
@@ -69,7 +73,8 @@ def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | 
     for binder in act.parameters:
         if not in_scope(binder.type, chosen[binder.name], boundless):
             raise TypeError(
-                f"{protocol.ir.name}.{step.action}: `{binder.name}` must be of type {binder.type}; got {chosen[binder.name]!r}"
+                f"{protocol.ir.name}.{step.action}: `{binder.name}` must be of type {binder.type}; "
+                f"got {chosen[binder.name]!r}"
             )
     for binder in act.parameters:
         if found := _outside(protocol, state, binder, chosen):
@@ -85,7 +90,9 @@ def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | 
 def _outside(
     protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[str, Any]
 ) -> tuple[str, tuple[tuple[str, str], ...]] | None:
-    """The condition that an argument violates by lying outside its parameter's domain, with the values that show it."""
+    """The condition that an argument violates by lying outside its parameter's domain, with the
+    values that show it.
+    """
     value = chosen[binder.name]
     match binder.domain:
         case ir.SetDomain(set=ir.Read(variable=variable, keys=keys)):
@@ -116,8 +123,8 @@ def _outside(
 def refusal(protocol: Protocol, state: State, step: Step) -> Refusal:
     """Why a step is not enabled in a state.
 
-    Raises ValueError if it is enabled, TypeError if an argument has another type than its parameter, and SpecError if the step evaluates an
-    expression without a value.
+    Raises ValueError if it is enabled, TypeError if an argument has another type than its
+    parameter, and SpecError if the step evaluates an expression without a value.
     """
     return _refusal(protocol, state, step)
 
@@ -163,7 +170,8 @@ def _failure(protocol: Protocol, state: State, step: Step) -> NotEnabled:
 
 
 def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> Refusal:
-    """Why none of several steps of one action is enabled: the refusal of the step that passes the most guards.
+    """Why none of several steps of one action is enabled: the refusal of the step that passes the
+    most guards.
 
     Raises ValueError if a step is enabled.
     """
@@ -179,11 +187,13 @@ def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnab
 
 
 def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:
-    """Why a completed step had only a smaller effect: helpers over all of its parameters that were false, each with the reason.
+    """Why a completed step had only a smaller effect: helpers over all of its parameters that were
+    false, each with the reason.
 
     Args:
         protocol: The protocol.
-        after: The state after the step. A helper that was false has left the variables that it reads unchanged.
+        after: The state after the step. A helper that was false has left the variables that it
+            reads unchanged.
         step: The step.
     """
     activate(protocol.context)
@@ -309,7 +319,10 @@ def _values(focus: Focus) -> dict[str, str]:
 
 
 def _row(read: ast.Subscript, focus: Focus) -> tuple[str, Any]:
-    """For a map whose inner keys are bound within the conjunct: the entries for the outer keys. For `self.match_index[n, p]`, this is the row of n."""
+    """For a map whose inner keys are bound within the conjunct: the entries for the outer keys.
+
+    For `self.match_index[n, p]`, this is the row of n.
+    """
     keys = read.slice.elts if isinstance(read.slice, ast.Tuple) else [read.slice]
     fixed = {i: evaluate(key, focus.names) for i, key in enumerate(keys) if focus.can_evaluate(key)}
     whole = evaluate(read.value, focus.names)
@@ -350,7 +363,10 @@ def _names(focus: Focus) -> Iterator[ast.expr]:
 
 
 def _short(value: Any) -> str:
-    """A value for one line of a report. A large set or sequence is shown by its size and its last members."""
+    """A value for one line of a report.
+
+    A large set or sequence is shown by its size and its last members.
+    """
     if isinstance(value, frozenset | set) and len(value) > _SHOWN_MEMBERS:
         return f"a set of {len(value):,}"
     if isinstance(value, Seq | Window) and len(value.entries) > _SHOWN_MEMBERS:
@@ -360,7 +376,10 @@ def _short(value: Any) -> str:
 
 
 def _missing(value: Any, held: frozenset[Any], where: str) -> Iterator[tuple[str, str]]:
-    """The set in which a member is missing. For records, the member that differs in the fewest fields."""
+    """The set in which a member is missing.
+
+    For records, the member that differs in the fewest fields.
+    """
     if not held or not dataclasses.is_dataclass(value):
         yield where, _short(held)
         return

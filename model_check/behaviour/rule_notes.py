@@ -1,4 +1,5 @@
-"""Notes on a counterexample found without a safety rule: the steps that the rule would have forbidden or changed.
+"""Notes on a counterexample found without a safety rule: the steps that the rule would have
+forbidden or changed.
 
 Each step is taken again, from the same state, with all rules in force.
 """
@@ -21,7 +22,9 @@ _MOST = 2
 
 
 def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
-    """For each step that a removed rule would have forbidden or changed: what would have happened, and why. Keys are step numbers."""
+    """For each step that a removed rule would have forbidden or changed: what would have happened,
+    and why. Keys are step numbers.
+    """
     if not protocol.without:
         return {}
     whole = type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
@@ -48,14 +51,17 @@ def _note(whole: Protocol, before: State, step: Step, after: State, allowed: Sta
 
 
 def _since(step: Step, reason: Refusal) -> str:
-    """Why the rule has this effect: the condition that is false, if a helper has it in words, and its values."""
+    """Why the rule has this effect: the condition that is false, if a helper has it in words, and
+    its values.
+    """
     denied, found = false_values(step, reason)
     values = f" ({', '.join(f'{name} = {value}' for name, value in found)})" if found else ""
     return f", because this is false: {denied}{values}" if denied else values
 
 
 def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]]]:
-    """The condition that forbids a step: in words, if a helper has it so, and the values that make it false.
+    """The condition that forbids a step: in words, if a helper has it so, and the values that make
+    it false.
 
     `self.voted_for[n]` is shown as `voted_for[n1]`, because the step's arguments are known.
     """
@@ -74,7 +80,10 @@ def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]
 
 
 def _compared(focus: Focus) -> Iterator[tuple[str, str]]:
-    """Both sides of each comparison in a condition, with their values. Nothing if the condition is about all or some elements of a set."""
+    """Both sides of each comparison in a condition, with their values.
+
+    Nothing if the condition is about all or some elements of a set.
+    """
     if any(isinstance(node, ast.comprehension) for node in parts_of(focus.node)):
         return
     compared = (
@@ -93,7 +102,10 @@ def _compared(focus: Focus) -> Iterator[tuple[str, str]]:
 
 
 def _instead(after: State, allowed: State) -> Iterator[str]:
-    """The values in the state with the rule that differ from the state without it. Of a record that is missing, only its kind is named."""
+    """The values in the state with the rule that differ from the state without it.
+
+    Of a record that is missing, only its kind is named.
+    """
     for (name, without), (_, value) in zip(after.items(), allowed.items(), strict=True):
         if value == without:
             continue

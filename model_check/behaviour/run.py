@@ -1,7 +1,9 @@
-"""A behaviour of a protocol that grows step by step. The caller gives each step; nothing is enumerated.
+"""A behaviour of a protocol that grows step by step.
 
-CPython runs the spec's own methods over values that change in place (`run_values.py`). So the cost of a step depends on what it changes,
-not on the size of the state.
+The caller gives each step; nothing is enumerated.
+
+CPython runs the spec's own methods over values that change in place (`run_values.py`). So the cost
+of a step depends on what it changes, not on the size of the state.
 """
 
 from __future__ import annotations
@@ -41,11 +43,14 @@ _LARGE_SET = 200
 
 
 class Run:
-    """A behaviour of a protocol, built step by step: the present state, and the steps that led to it.
+    """A behaviour of a protocol, built step by step: the present state, and the steps that led to
+    it.
 
-    Arguments and values are those of the spec language. Ordered sorts are never enumerated, so scopes may be huge.
+    Arguments and values are those of the spec language. Ordered sorts are never enumerated, so
+    scopes may be huge.
 
-    Without `state`, the run begins in the protocol's only initial state. Raises ValueError if there are several.
+    Without `state`, the run begins in the protocol's only initial state. Raises ValueError if there
+    are several.
     """
 
     def __init__(self, protocol: Protocol, state: State | None = None) -> None:
@@ -54,7 +59,8 @@ class Run:
             initial = protocol.initial_states()
             if len(initial) != 1:
                 raise ValueError(
-                    f"{protocol.ir.name} has {len(initial)} initial states: say in which one the run begins"
+                    f"{protocol.ir.name} has {len(initial)} initial states: "
+                    "say in which one the run begins"
                 )
             (state,) = initial
         self._journal: list[Change] = []
@@ -86,7 +92,8 @@ class Run:
     def take(self, action: str, *arguments: Any) -> bool:
         """Take one step. Returns False, and keeps the state, if the step is not enabled.
 
-        Raises TypeError if an argument has the wrong type, and SpecError if the step evaluates an expression without a value.
+        Raises TypeError if an argument has the wrong type, and SpecError if the step evaluates an
+        expression without a value.
         """
         if (
             not self._fits(action, arguments)
@@ -114,7 +121,10 @@ class Run:
         )
 
     def _take_whole(self, step: Step) -> bool:
-        """Take a step from a copy of the whole state. This repeats an error of the spec and finds its place."""
+        """Take a step from a copy of the whole state.
+
+        This repeats an error of the spec and finds its place.
+        """
         if invalid_argument(self.protocol, self.state, step) is not None:
             return False
         with guarded(self.protocol, step, self.state):
@@ -156,7 +166,9 @@ class Run:
         self._state = None
 
     def _take_over(self, before: dict[str, Any]) -> None:
-        """If a step has replaced a variable's whole value, copy the new value into the one that changes in place."""
+        """If a step has replaced a variable's whole value, copy the new value into the one that
+        changes in place.
+        """
         for name, held in before.items():
             value = self._held[name]
             if value is held:
@@ -203,12 +215,16 @@ class Run:
         return self._state
 
     def value(self, variable: str, *keys: Any) -> Any:
-        """A copy of a variable's present value, or of one entry of a map variable. The time is proportional to its size."""
+        """A copy of a variable's present value, or of one entry of a map variable.
+
+        The time is proportional to its size.
+        """
         held = self._held[variable]
         return frozen(held[keys[0] if len(keys) == 1 else keys] if keys else held)
 
     def peek(self, variable: str, *keys: Any) -> Any:
-        """Like `value`, but without a copy: a sequence is a list of its entries, and a set is a Python set.
+        """Like `value`, but without a copy: a sequence is a list of its entries, and a set is a
+        Python set.
 
         Only read the result, and only before the next step.
         """
@@ -218,7 +234,10 @@ class Run:
         return found.entries if type(found) is Entries else found
 
     def peek_each(self, variables: Iterable[str], key: Any) -> list[Any]:
-        """The entries of several map variables for one key, without a copy. A sequence stays one."""
+        """The entries of several map variables for one key, without a copy.
+
+        A sequence stays one.
+        """
         held = self._held
         return [held[variable][key] for variable in variables]
 
@@ -228,9 +247,12 @@ class Run:
         return len(self._taken)
 
     def behaviour(self, most: int) -> Trace:
-        """The last steps, at most `most`, with the states between them. This ends the run, because it undoes these steps.
+        """The last steps, at most `most`, with the states between them.
 
-        A long run has sent too many messages to show. Of a large set, the states have only those that these steps send or receive.
+        This ends the run, because it undoes these steps.
+
+        A long run has sent too many messages to show. Of a large set, the states have only those
+        that these steps send or receive.
         """
         steps, lines, marks = self.steps[-most:], self.lines[-most:], self.marks()[-most - 1 :]
         large = {
@@ -286,7 +308,9 @@ class Run:
                 undo(self._held, change)
 
     def touched(self, mark: int) -> set[tuple[str, tuple[Any, ...]]]:
-        """The variables and entries of map variables that the steps since a mark have changed, as `(variable, keys)`."""
+        """The variables and entries of map variables that the steps since a mark have changed, as
+        `(variable, keys)`.
+        """
         found = set()
         for name, key, before in self._journal[mark:]:
             if name and key is not WHOLE and isinstance(self._held[name], Cells):
@@ -296,11 +320,15 @@ class Run:
         return found
 
     def added(self, mark: int) -> list[tuple[str, tuple[Any, ...], Any]]:
-        """The members that were added to set variables since a mark and are still there, in order, as `(variable, keys, member)`."""
+        """The members that were added to set variables since a mark and are still there, in order,
+        as `(variable, keys, member)`.
+        """
         return self._members(mark, (ADDED,))
 
     def put(self, mark: int) -> list[tuple[str, tuple[Any, ...], Any]]:
-        """Like `added`, and also the members that a step added although the set already had them."""
+        """Like `added`, and also the members that a step added although the set already
+        had them.
+        """
         return self._members(mark, (ADDED, FOUND))
 
     def _members(self, mark: int, kinds: tuple[int, ...]) -> list[tuple[str, tuple[Any, ...], Any]]:
@@ -317,12 +345,14 @@ class Run:
     def _step(self, action: str, arguments: tuple[Any, ...]) -> Step:
         if action not in self._parameters:
             raise ValueError(
-                f"{self.protocol.ir.name} has no action `{action}`; its actions are {', '.join(self._parameters)}"
+                f"{self.protocol.ir.name} has no action `{action}`; "
+                f"its actions are {', '.join(self._parameters)}"
             )
         names = self._parameters[action]
         if len(names) != len(arguments):
             raise TypeError(
-                f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; got {len(arguments)} arguments"
+                f"{self.protocol.ir.name}.{action} takes {', '.join(names) or 'no arguments'}; "
+                f"got {len(arguments)} arguments"
             )
         return Step(action, tuple(zip(names, arguments, strict=True)))
 
@@ -336,7 +366,9 @@ class _Subsets:
 
 
 def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
-    """The class of a parameter's values, with the size of its sort or the collection of all its values. None for a set variable."""
+    """The class of a parameter's values, with the size of its sort or the collection of all its
+    values. None for a set variable.
+    """
     match domain:
         case ir.SortDomain(type=SortType(cls=cls)):
             return cls, active().sizes[cls] + cls.beyond, None

@@ -15,7 +15,9 @@ from spec.language.types import SetType
 from spec.language.values import Changeable, Queues, SparseMap, Undefined
 
 Change: TypeAlias = tuple[str, Any, Any]
-"""A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old value, or WHOLE with the old value."""
+"""A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old
+value, or WHOLE with the old value.
+"""
 Note: TypeAlias = Callable[[Change], None]
 ADDED, REMOVED, FOUND = range(3)
 """FOUND: a step added a member to a set that already had it."""
@@ -23,7 +25,10 @@ WHOLE = object()
 
 
 class Entries(Seq[Any, Any]):
-    """A sequence that shares its entries with the sequence from which it was made. So appending copies nothing."""
+    """A sequence that shares its entries with the sequence from which it was made.
+
+    So appending copies nothing.
+    """
 
     __slots__ = ("_held", "_length")
 
@@ -64,7 +69,10 @@ class Entries(Seq[Any, Any]):
         return Entries(self.index, held)
 
     def append(self, entry: Any) -> Entries:
-        """The sequence with one more entry. Raises LeavesScope if it is as long as the scope allows."""
+        """The sequence with one more entry.
+
+        Raises LeavesScope if it is as long as the scope allows.
+        """
         if self._length >= active().sizes[self.index]:
             raise LeavesScope(
                 f"a sequence of {self._length} entries is as long as the scope allows"
@@ -138,7 +146,10 @@ class Members(Changeable, set[Any]):
         return Members(self.name, lambda _: None, self)
 
     def where(self, fields: tuple[str, ...], values: Any) -> Collection[Any]:
-        """The members whose fields have these values. `values` is a tuple, or a single value for a single field."""
+        """The members whose fields have these values.
+
+        `values` is a tuple, or a single value for a single field.
+        """
         if fields not in self.indices:
             key, places = self.indices[fields] = attrgetter(*fields), {}
             for member in self:
@@ -233,7 +244,8 @@ _LOOKS = (ir.Member, ir.SetDomain, ir.SetOperation, ir.Compare, ir.IsQuorum, ir.
 def changed_in_place(cls: type[Protocol]) -> frozenset[str]:
     """The set variables that can change in place.
 
-    Actions only test and change these sets. No action stores such a set under another name, where it would change together with the variable.
+    Actions only test and change these sets. No action stores such a set under another name, where
+    it would change together with the variable.
     """
     nodes = ir.walk_all(cls.ir.actions)
     parts = [(node, part) for node in nodes for part in ir.children(node)] + [

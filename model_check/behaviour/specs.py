@@ -45,7 +45,10 @@ SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 
 
 def find_protocol(reference: str) -> type[Protocol]:
-    """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`. `:Class` may be left out if the file has only one."""
+    """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`.
+
+    `:Class` may be left out if the file has only one.
+    """
     where, name = _located(reference)
     found = (
         _only(_load(where), name, str(where))
@@ -67,7 +70,9 @@ def file_of(reference: str) -> Path:
 
 
 def _located(reference: str) -> tuple[Path | str, str]:
-    """The user's file or the name of the shipped module, and the name of the class if SPEC has one."""
+    """The user's file or the name of the shipped module, and the name of the class if SPEC
+    has one.
+    """
     path, _, name = (
         reference.rpartition(":")
         if ":" in reference and not reference.endswith(".py")
@@ -77,7 +82,8 @@ def _located(reference: str) -> tuple[Path | str, str]:
     if path.endswith(".py") or os.sep in path or (not shipped and Path(path).exists()):
         if Path(path).is_dir() and Path(path).parent.name == "impl":
             raise SpecError(
-                f"{path} is an implementation, not a spec; check it with `ionian refine impl {Path(path).name}`"
+                f"{path} is an implementation, not a spec; "
+                f"check it with `ionian refine impl {Path(path).name}`"
             )
         if Path(path).is_dir():
             raise SpecError(
@@ -85,7 +91,8 @@ def _located(reference: str) -> tuple[Path | str, str]:
             )
         if not Path(path).is_file():
             raise SpecError(
-                f"there is no file {path}; check the path, or see `ionian list` for the specs that come with Ionian"
+                f"there is no file {path}; check the path, or see `ionian list` for the specs that "
+                "come with Ionian"
             )
         return Path(path), name
     if not shipped:
@@ -134,11 +141,16 @@ def _load(path: Path) -> Any:
 
 
 def _taken_name(error: BaseException) -> str:
-    """Advice if an import has gone to a package of Ionian, and not to the user's folder of that name."""
+    """Advice if an import has gone to a package of Ionian, and not to the user's folder of that
+    name.
+    """
     package = (error.name or "").partition(".")[0] if isinstance(error, ImportError) else ""
     if package not in OWN_PACKAGES:
         return ""
-    return f"; `{package}` is a package of Ionian. For a folder of your own, rename it, or write `from .{package}...`"
+    return (
+        f"; `{package}` is a package of Ionian. For a folder of your own, rename it, "
+        f"or write `from .{package}...`"
+    )
 
 
 def _only(module: Any, name: str, where: str) -> type[Protocol]:
@@ -162,6 +174,7 @@ def _only(module: Any, name: str, where: str) -> type[Protocol]:
         )
     if not name and len(classes) > 1:
         raise SpecError(
-            f"{where} has {len(classes)} protocols: {names}; name one: {where}:{next(iter(classes))}"
+            f"{where} has {len(classes)} protocols: {names}; name one: "
+            f"{where}:{next(iter(classes))}"
         )
     return classes[name] if name else next(iter(classes.values()))

@@ -19,7 +19,9 @@ from spec.quorums import majorities
 
 @dataclass(frozen=True)
 class Origin:
-    """All that is needed to build a trace's protocol again: `spec` as on the command line, scope, rules removed, quorums."""
+    """All that is needed to build a trace's protocol again: `spec` as on the command line, scope,
+    rules removed, quorums.
+    """
 
     spec: str
     scope: Scope
@@ -70,9 +72,12 @@ class Origin:
 
 @dataclass(frozen=True)
 class Trace:
-    """A behaviour: its initial state, then steps, each with the state after it. `violates` names the violated property, if any.
+    """A behaviour: its initial state, then steps, each with the state after it.
 
-    `loop` is None for a finite behaviour. Else the steps after state `loop` repeat for ever. If there are none, the behaviour stays in that state.
+    `violates` names the violated property, if any.
+
+    `loop` is None for a finite behaviour. Else the steps after state `loop` repeat for ever. If
+    there are none, the behaviour stays in that state.
     """
 
     origin: Origin
@@ -95,7 +100,8 @@ class Trace:
         """The trace up to a step. Raises IonianError if the trace is shorter."""
         if not 0 <= step <= len(self.steps):
             raise IonianError(
-                f"step {step} is not in the trace: it has steps 1 to {len(self.steps)} (0 is the initial state)"
+                f"step {step} is not in the trace: it has steps 1 to {len(self.steps)} (0 is the "
+                "initial state)"
             )
         return Trace(self.origin, self.initial, self.steps[:step])
 
@@ -129,16 +135,23 @@ def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> st
 
 
 def spec_reference(cls: type[Protocol]) -> str:
-    """The name of a protocol on the command line: `replicated-log` for a shipped one, `path/to/file.py:Class` for others."""
+    """The name of a protocol on the command line: `replicated-log` for a shipped one,
+    `path/to/file.py:Class` for others.
+    """
     if cls.__module__.startswith("spec."):
         return cls.__module__.split(".")[1].replace("_", "-")
     file = Path(cls.ir.place.file)
     whole, here = Path(os.path.normpath(file.absolute())), Path.cwd()
-    return f"{whole.relative_to(here).as_posix() if whole.is_relative_to(here) else file}:{cls.__name__}"
+    return (
+        f"{whole.relative_to(here).as_posix() if whole.is_relative_to(here) else file}"
+        f":{cls.__name__}"
+    )
 
 
 def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:
-    """The quorum systems that are not majorities, with the members of each quorum: `explicit:1/2,3`."""
+    """The quorum systems that are not majorities, with the members of each quorum:
+    `explicit:1/2,3`.
+    """
     found = []
     for name, system in sorted(protocol.quorum_systems.items()):
         size = protocol.scope.sizes[name]
@@ -158,15 +171,19 @@ def replay_path(
     starts: Sequence[State] | None = None,
     seen: Callable[[State], State] = lambda state: state,
 ) -> Trace:
-    """The trace for the path of a search (see `Violation`). It begins at one of `starts`, by default the initial states.
+    """The trace for the path of a search (see `Violation`).
 
-    `seen` turns a state into the one that the search used, without dead messages. The positions in the path refer to its steps. Raises
-    IonianError if there is no such step: then an engine and CPython disagree.
+    It begins at one of `starts`, by default the initial states.
+
+    `seen` turns a state into the one that the search used, without dead messages. The positions in
+    the path refer to its steps. Raises IonianError if there is no such step: then an engine and
+    CPython disagree.
     """
     starts = starts or protocol.initial_states()
     if not path or not 0 <= path[0] < len(starts):
         raise InternalError(
-            f"internal error: path {list(path)} starts at none of the {len(starts)} initial states; please report it with the command"
+            f"internal error: path {list(path)} starts at none of the {len(starts)} initial "
+            "states; please report it with the command"
         )
     steps = []
     state, shown = starts[path[0]], seen(starts[path[0]])
@@ -174,7 +191,8 @@ def replay_path(
         enabled = list(successors(protocol, shown))
         if not 0 <= position < len(enabled):
             raise InternalError(
-                f"internal error: step {number} of path {list(path)} is not enabled under CPython; please report it with the command"
+                f"internal error: step {number} of path {list(path)} is not enabled under CPython; "
+                "please report it with the command"
             )
         step, shown = enabled[position][0], seen(enabled[position][1])
         state = protocol.step(state, step)
@@ -183,15 +201,25 @@ def replay_path(
 
 
 def first_wrong_step(protocol: Protocol, trace: Trace) -> str:
-    """Why a trace is not a behaviour of the protocol (`step 3 is not a step of the protocol: ...`). Empty if it is one."""
+    """Why a trace is not a behaviour of the protocol (`step 3 is not a step of the protocol: ...`).
+
+    Empty if it is one.
+    """
     if trace.initial not in protocol.initial_states():
         return "state 0 is not an initial state of the protocol"
     state = trace.initial
     for number, (step, after) in enumerate(trace.steps, start=1):
         same = [found for enabled, found in successors(protocol, state) if enabled == step]
         if not same:
-            return f"step {number} is not a step of the protocol: {step} is not enabled in state {number - 1}"
+            return (
+                f"step {number} is not a step of the protocol: "
+                f"{step} is not enabled in state {number - 1}"
+            )
         if difference := "; ".join(same[0].diff(after)):
-            return f"step {number} is not a step of the protocol: {step} leads to another state ({difference}, where the trace's value stands last)"
+            return (
+                f"step {number} is not a step of the protocol: "
+                f"{step} leads to another state ({difference}, where the trace's value "
+                "stands last)"
+            )
         state = after
     return ""

@@ -1,4 +1,6 @@
-"""The parts that all engines' results share: verdicts, exit statuses, JSON, and counterexamples confirmed by CPython."""
+"""The parts that all engines' results share: verdicts, exit statuses, JSON, and counterexamples
+confirmed by CPython.
+"""
 
 from __future__ import annotations
 
@@ -34,11 +36,16 @@ EXIT_STATUS = {
     ),
     **dict.fromkeys(("inconclusive", "not_proved", "partly_proved", "undecided"), 3),
 }
-"""The exit status of every command, by its verdict. 2 is a usage error, or a file or spec that cannot be read."""
+"""The exit status of every command, by its verdict. 2 is a usage error, or a file or spec that
+cannot be read.
+"""
 
 
 def worst_status(statuses: Iterable[int]) -> int:
-    """The exit status of a command with several verdicts. An error comes first, then a violation, then an inconclusive verdict."""
+    """The exit status of a command with several verdicts.
+
+    An error comes first, then a violation, then an inconclusive verdict.
+    """
     return min(statuses, key=(2, 1, 3, 0).index)
 
 
@@ -64,12 +71,17 @@ class Judged:
 
 
 class EngineError(InternalError):
-    """CPython does not confirm an engine's answer. This is a bug of the checker, never of the spec."""
+    """CPython does not confirm an engine's answer.
+
+    This is a bug of the checker, never of the spec.
+    """
 
 
 @dataclass(frozen=True)
 class Bounds:
-    """The bounds of a search, apart from the scope: constraints, depth limit, and its start (empty for the initial states)."""
+    """The bounds of a search, apart from the scope: constraints, depth limit, and its start (empty
+    for the initial states).
+    """
 
     constraints: tuple[str, ...] = ()
     max_depth: int | None = None
@@ -87,8 +99,8 @@ class Bounds:
 class EngineResult(Judged):
     """The fields that every engine's result has.
 
-    `trace` is a behaviour that violates a property, confirmed by CPython, and `explanation` says why. `stopped` says why a search
-    ended early; it is empty if the search was completed.
+    `trace` is a behaviour that violates a property, confirmed by CPython, and `explanation` says
+    why. `stopped` says why a search ended early; it is empty if the search was completed.
     """
 
     origin: Origin
@@ -141,7 +153,10 @@ class EngineResult(Judged):
 
     @property
     def objection(self) -> str:
-        """Why a completed search without a violation is not green. Empty if the gate has no objection."""
+        """Why a completed search without a violation is not green.
+
+        Empty if the gate has no objection.
+        """
         grounds = None if self.trace is not None or self.stopped else self.grounds()
         found = None if grounds is None else obstacle(caveats_of(grounds))
         return "" if found is None else found.statement
@@ -162,7 +177,9 @@ class EngineResult(Judged):
 
 
 def as_json(value: Any) -> Any:
-    """A result, or a part of it, as JSON values: dataclasses by their fields, states and arguments as in ITF, but with plain numbers."""
+    """A result, or a part of it, as JSON values: dataclasses by their fields, states and arguments
+    as in ITF, but with plain numbers.
+    """
     match value:
         case State():
             return itf.encode_state(value, bigint=False)
@@ -200,7 +217,9 @@ def as_json(value: Any) -> Any:
 def resolve_names(
     protocol: Protocol, kind: str, wanted: str | tuple[str, ...], *more: str
 ) -> tuple[str, ...]:
-    """The names of constraints or properties as the spec writes them. Hyphens may replace underscores. `more` are allowed besides the spec's own.
+    """The names of constraints or properties as the spec writes them.
+
+    Hyphens may replace underscores. `more` are allowed besides the spec's own.
 
     Raises SpecError for an unknown name.
     """
@@ -230,19 +249,26 @@ def check_names(what: str, wanted: tuple[str, ...], known: tuple[str, ...]) -> N
     for name in wanted:
         if name not in known:
             raise SpecError(
-                f"{what} `{name}` is unknown; there is {', '.join(known) or 'none'}{did_you_mean(name, known)}"
+                f"{what} `{name}` is unknown; "
+                f"there is {', '.join(known) or 'none'}{did_you_mean(name, known)}"
             )
 
 
 def words_of_start(start: Trace | None, source: str = "a given trace") -> str:
-    """The start of a search that begins at the end of a trace, in words. Empty if it begins at the initial states."""
+    """The start of a search that begins at the end of a trace, in words.
+
+    Empty if it begins at the initial states.
+    """
     return "" if start is None else f"the state after step {len(start.steps)} of {source}"
 
 
 def confirm(
     protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
 ) -> tuple[Trace, Explanation]:
-    """The trace, marked with the property that its end violates, and the explanation. Raises EngineError if it is not violated."""
+    """The trace, marked with the property that its end violates, and the explanation.
+
+    Raises EngineError if it is not violated.
+    """
 
     def explain_confirmed(*given: Any, **named: Any) -> Explanation:
         verdict_is_known("violated", name)
@@ -254,7 +280,8 @@ def confirm(
             f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
         )
         raise EngineError(
-            f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; please report it"
+            f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; "
+            "please report it"
         )
     return replace(trace, violates=name), explanation
 
@@ -262,7 +289,10 @@ def confirm(
 def violation(
     protocol: Protocol, name: str, trace: Trace, explain: Explainer = explain
 ) -> Explanation | None:
-    """Why the last state, the last step or the loop of a trace violates a property. None if it does not, or if the property is unknown."""
+    """Why the last state, the last step or the loop of a trace violates a property.
+
+    None if it does not, or if the property is unknown.
+    """
     state = trace.states[-1]
     if name == DEADLOCK:
         return explain_deadlock(protocol, state) if is_deadlock(protocol, state) else None

@@ -41,6 +41,6 @@ def in_bytes(count: int) -> str:
     return f"{size:.1f} GB"
 
 
-def first_line(doc: str) -> str:
-    """The first line of a docstring."""
-    return doc.partition("\n")[0]
+def summary_of(doc: str) -> str:
+    """The first paragraph of a docstring, on one line."""
+    return " ".join(doc.partition("\n\n")[0].split())

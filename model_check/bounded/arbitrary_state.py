@@ -1,4 +1,6 @@
-"""Arbitrary well-typed states, reachable or not: fresh variables, and the conditions under which they stand for values."""
+"""Arbitrary well-typed states, reachable or not: fresh variables, and the conditions under which
+they stand for values.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +42,8 @@ if TYPE_CHECKING:
 class Arbitrary:
     """Makes values from fresh variables. `valid` has their conditions.
 
-    Some sets have too many possible members for one literal each. They have at most `slots` members.
+    Some sets have too many possible members for one literal each. They have at most `slots`
+    members.
     """
 
     encoder: Encoder

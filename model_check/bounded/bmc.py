@@ -1,8 +1,11 @@
-"""Bounded model checking: does a behaviour of at most N steps violate a property? It tries 0 steps, then 1, 2, and so on.
+"""Bounded model checking: does a behaviour of at most N steps violate a property?
 
-Steps are unrolled from the initial states. The formula for a depth asks for a violation after exactly that many steps. Every step
-but the last must change the state: a shortest counterexample always has this form. For the same reason, interchangeable elements are
-first used in order (`symmetry_breaking.py`). CPython takes each step of a model again, and decides.
+It tries 0 steps, then 1, 2, and so on.
+
+Steps are unrolled from the initial states. The formula for a depth asks for a violation after
+exactly that many steps. Every step but the last must change the state: a shortest counterexample
+always has this form. For the same reason, interchangeable elements are first used in order
+(`symmetry_breaking.py`). CPython takes each step of a model again, and decides.
 """
 
 from __future__ import annotations
@@ -45,10 +48,12 @@ from spec.language.protocol import refresh
 class BmcResult(EngineResult):
     """The result of bounded model checking.
 
-    `depth` is the number of steps within which no property is violated, or -1 if nothing was checked. If a property is violated, it is the
-    length of the shortest counterexample, counted from the start that `bounds` names. `depth_seconds` has the time for each depth from 0.
-    `ordered_sorts` are the sorts whose elements are used in their order (symmetry breaking). `cross_check` is CPython's search before
-    a green verdict. `not_checked` names the temporal properties, and at depth 0 the action properties.
+    `depth` is the number of steps within which no property is violated, or -1 if nothing was
+    checked. If a property is violated, it is the length of the shortest counterexample, counted
+    from the start that `bounds` names. `depth_seconds` has the time for each depth from 0.
+    `ordered_sorts` are the sorts whose elements are used in their order (symmetry breaking).
+    `cross_check` is CPython's search before a green verdict. `not_checked` names the temporal
+    properties, and at depth 0 the action properties.
     """
 
     max_depth: int
@@ -139,16 +144,19 @@ def bmc(
     timeout: float | None = None,
     progress: Callable[[int, float], None] | None = None,
 ) -> BmcResult:
-    """Look for a violation within `depth` steps: `bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)), 12)`.
+    """Look for a violation within `depth` steps: `bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)),
+    12)`.
 
-    `timeout` is in seconds. `start` begins at the last state of a trace instead of the initial states. `progress` is called with each depth
-    that is finished and the seconds so far. Raises IonianError for options that do not fit the protocol, and SpecError if an expression of the
-    spec has no value.
+    `timeout` is in seconds. `start` begins at the last state of a trace instead of the initial
+    states. `progress` is called with each depth that is finished and the seconds so far. Raises
+    IonianError for options that do not fit the protocol, and SpecError if an expression of the spec
+    has no value.
     """
     refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
         raise IonianError(
-            f"depth must be at least 0, and timeout more than 0 seconds; got depth={depth}, timeout={timeout}"
+            "depth must be at least 0, and timeout more than 0 seconds; "
+            f"got depth={depth}, timeout={timeout}"
         )
     bounds = resolve_names(protocol, "constraint", constraints)
     chosen = _chosen(protocol, properties)
@@ -184,7 +192,10 @@ def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:
 
 
 def _chosen(protocol: Protocol, properties: tuple[str, ...] | None) -> tuple[ir.Property, ...]:
-    """The properties to check. The type invariant is left out: the encoding has only values of the declared types."""
+    """The properties to check.
+
+    The type invariant is left out: the encoding has only values of the declared types.
+    """
     wanted = None if properties is None else resolve_names(protocol, "property", properties)
     return tuple(p for p in protocol.ir.safety_properties if wanted is None or p.name in wanted)
 
@@ -296,7 +307,9 @@ class _Search:
         return self.solver.check(condition).verdict == "unsat"
 
     def _step(self) -> None:
-        """Take one more step, from a state that satisfies the constraints; the step before it has changed something."""
+        """Take one more step, from a state that satisfies the constraints; the step before it has
+        changed something.
+        """
         run = self.unrolling
         if run.moves:
             self.solver.require(-self.encoder.same(*run.states[-2:]))
@@ -307,7 +320,10 @@ class _Search:
         self.solver.require(*move.valid, *self.precedence.step(move))
 
     def _query(self) -> tuple[Answer, list[tuple[str, Literal]]]:
-        """Ask for a violation in the last state or step. If there is none, the solver may rely on that from now on."""
+        """Ask for a violation in the last state or step.
+
+        If there is none, the solver may rely on that from now on.
+        """
         run, circuit, found = self.unrolling, self.encoder.circuit, list[tuple[str, Literal]]()
         undefined = [run.undefined]
         for prop in self.properties:
@@ -340,15 +356,20 @@ class _Search:
             pass
         evaluate(self.protocol, (*self.properties, *self.constraints), states, states[-1])
         return EngineError(
-            f"internal error: the solver finds an expression undefined after {taken} steps, CPython does not; please report it"
+            f"internal error: the solver finds an expression undefined after {taken} steps, "
+            "CPython does not; please report it"
         )
 
     def _trace(self, answer: Answer, steps: int) -> Trace:
-        """The first steps of a model, each taken again by CPython. Raises EngineError if the states differ."""
+        """The first steps of a model, each taken again by CPython.
+
+        Raises EngineError if the states differ.
+        """
         states, taken = self.unrolling.decode(answer, steps)
         if self.start is None and states[0] not in self.protocol.initial_states():
             raise EngineError(
-                "internal error: CPython does not confirm the solver's initial state; please report it"
+                "internal error: CPython does not confirm the solver's initial state; "
+                "please report it"
             )
         before = self.start or Trace(Origin.of(self.protocol), states[0])
         return Trace(

@@ -1,10 +1,11 @@
 """Boolean circuits for Z3's SAT solver. Constants are folded, and equal gates are shared.
 
-A literal is a number: 1 is true, -1 is false, -x is the negation of x. In Z3, the variable of literal x is the Boolean constant whose name
-is the numeral x.
+A literal is a number: 1 is true, -1 is false, -x is the negation of x. In Z3, the variable of
+literal x is the Boolean constant whose name is the numeral x.
 
-Gates are numbers for speed. A gate as a Z3 term takes some 25 microseconds in Python, and most gates are folded away in the end. A gate as
-a number takes one look-up in a dictionary. Only gates below an asserted or assumed literal reach the solver, as a text of clauses.
+Gates are numbers for speed. A gate as a Z3 term takes some 25 microseconds in Python, and most
+gates are folded away in the end. A gate as a number takes one look-up in a dictionary. Only gates
+below an asserted or assumed literal reach the solver, as a text of clauses.
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ FALSE: Literal = -1
 class Circuit:
     """Gates over variables. Building a gate twice gives the same literal.
 
-    A definition is `(0, *inputs)` for a conjunction, and `(1, condition, then, otherwise)` for a choice.
+    A definition is `(0, *inputs)` for a conjunction, and `(1, condition, then, otherwise)` for a
+    choice.
     """
 
     def __init__(self) -> None:
@@ -96,7 +98,9 @@ class Circuit:
     def below(
         self, roots: Iterable[Literal], known: set[int]
     ) -> Iterator[tuple[int, tuple[int, ...]]]:
-        """The gates and variables below some literals that are not in `known` yet; it adds them there. A variable's definition is empty."""
+        """The gates and variables below some literals that are not in `known` yet; it adds them
+        there. A variable's definition is empty.
+        """
         stack = [abs(x) for x in roots]
         while stack:
             x = stack.pop()
@@ -107,7 +111,10 @@ class Circuit:
                 yield x, definition
 
     def clauses(self, roots: Iterable[Literal], known: set[int]) -> list[tuple[int, ...]]:
-        """The clauses that define all gates below some literals, except the known gates. Adds the new gates to `known`."""
+        """The clauses that define all gates below some literals, except the known gates.
+
+        Adds the new gates to `known`.
+        """
         found: list[tuple[int, ...]] = []
         for x, definition in self.below(roots, known):
             match definition:
@@ -136,7 +143,8 @@ class Answer:
     def value(self, literal: Literal) -> bool:
         """The truth value of a literal in the model.
 
-        Gates that the solver has not seen are computed from its variables. A variable without a value in the model is false.
+        Gates that the solver has not seen are computed from its variables. A variable without a
+        value in the model is false.
         """
         # A gate has a greater number than its inputs, so they come before it.
         for x, definition in sorted(self._circuit.below([literal], self._known)):
@@ -152,7 +160,10 @@ class Answer:
 
 
 class Solver:
-    """Z3's incremental SAT solver over a circuit. `deadline` is a time as `time.monotonic()` gives it."""
+    """Z3's incremental SAT solver over a circuit.
+
+    `deadline` is a time as `time.monotonic()` gives it.
+    """
 
     def __init__(self, circuit: Circuit, deadline: float | None = None) -> None:
         self.circuit, self.deadline = circuit, deadline
@@ -209,13 +220,17 @@ class Solver:
         return self._interruptibly(assumption if assumed > 0 else z3.Not(assumption))
 
     def _interruptibly(self, assumption: z3.BoolRef | list[z3.BoolRef]) -> z3.CheckSatResult:
-        """Z3's answer, computed in another thread. This thread waits in Python, so it handles Ctrl-C at once."""
+        """Z3's answer, computed in another thread.
+
+        This thread waits in Python, so it handles Ctrl-C at once.
+        """
         with ThreadPoolExecutor(1) as pool:
             answer = pool.submit(self._solver.check, assumption)
             try:
                 return answer.result()
             except KeyboardInterrupt:
-                # An interrupt has no effect before the solver has begun, so repeat it until the solver ends.
+                # An interrupt has no effect before the solver has begun, so repeat it until the
+                # solver ends.
                 while not answer.done():
                     self._solver.interrupt()
                     wait([answer], timeout=0.1)
@@ -223,5 +238,8 @@ class Solver:
 
 
 def z3_limit(amount: float) -> int:
-    """A limit for Z3. It keeps 32 bits of one, so a greater amount becomes 0, which means no limit."""
+    """A limit for Z3.
+
+    It keeps 32 bits of one, so a greater amount becomes 0, which means no limit.
+    """
     return max(1, int(amount)) if amount < 1 << 32 else 0

@@ -1,7 +1,7 @@
 """Searches a small cluster for a counterexample to induction, and decodes it into states and steps.
 
-The question is: does a step lead from a state that satisfies some properties to a state that violates another one? `induction.py` asks it for
-one scope, `prove/finite_models.py` for several.
+The question is: does a step lead from a state that satisfies some properties to a state that
+violates another one? `induction.py` asks it for one scope, `prove/finite_models.py` for several.
 """
 
 from __future__ import annotations
@@ -25,15 +25,20 @@ DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an expression without a value."""
 
 MASK_LIMIT = 1024
-"""A set with at most this many possible members has a literal for each, so every value of it is tried."""
+"""A set with at most this many possible members has a literal for each, so every value of it is
+tried.
+"""
 
 
 @dataclass(frozen=True)
 class Counterexample:
-    """A counterexample to induction. It begins at `states[0]`, and its last state, or step, violates `goal`.
+    """A counterexample to induction.
+
+    It begins at `states[0]`, and its last state, or step, violates `goal`.
 
     Attributes:
-        reachable: The explorer's answer for `states[0]`: `reachable`, `not reachable` or `not known`; empty if it was not asked.
+        reachable: The explorer's answer for `states[0]`: `reachable`, `not reachable` or
+            `not known`; empty if it was not asked.
         searched: How far the explorer looked, if the answer is `not known`.
         without_value: CPython's message for the expression without a value, if that is the goal.
         images: The abstract states of `states`, if the goal is a refinement mapping.
@@ -58,7 +63,10 @@ class Counterexample:
 
 
 class InductionSteps(Unrolling):
-    """`k` steps from an arbitrary state. All states but the last satisfy the assumed properties and differ; `conditions` requires it."""
+    """`k` steps from an arbitrary state.
+
+    All states but the last satisfy the assumed properties and differ; `conditions` requires it.
+    """
 
     def __init__(
         self, protocol: Protocol, k: int, assumed: Sequence[ir.Property], slots: int
@@ -78,20 +86,27 @@ class InductionSteps(Unrolling):
             self.conditions.append(-self.encoder.same(a, b))
 
     def _assume(self) -> None:
-        """Require that the invariants hold in the last state, and the action properties in the step to it."""
+        """Require that the invariants hold in the last state, and the action properties in the step
+        to it.
+        """
         for prop in self.assumed:
             if not prop.on_step or self.moves:
                 self.conditions += self.value(prop)
 
     def failing(self, prop: ir.Property) -> Literal:
-        """The condition that the last state, or step, violates a property, and that every expression has a value."""
+        """The condition that the last state, or step, violates a property, and that every
+        expression has a value.
+        """
         holds, defined = self.value(prop)
         return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
 
     def find(
         self, goal: str, condition: Literal, deadline: float | None = None
     ) -> Counterexample | None:
-        """Steps from a small state that satisfy a condition, confirmed by CPython. None if there are none, or if the time is up."""
+        """Steps from a small state that satisfy a condition, confirmed by CPython.
+
+        None if there are none, or if the time is up.
+        """
         solver = Solver(self.encoder.circuit, deadline)
         solver.require(*self.conditions)
         answer = solver.check(condition)
@@ -104,7 +119,9 @@ class InductionSteps(Unrolling):
     # --- decoding the solver's answer
 
     def smaller(self, solver: Solver, failing: Literal, answer: Answer) -> Answer:
-        """A model with a small first state: no single member of a set, and no single value of an `Option`, can be removed from it."""
+        """A model with a small first state: no single member of a set, and no single value of an
+        `Option`, can be removed from it.
+        """
         there = [x for value in self.states[0].values() for x in _presence(value)]
         for literal in there:
             if answer.value(literal):
@@ -116,7 +133,10 @@ class InductionSteps(Unrolling):
         return answer
 
     def counterexample(self, goal: str, answer: Answer) -> Counterexample:
-        """The states and steps of a model. CPython takes each step and evaluates each property again."""
+        """The states and steps of a model.
+
+        CPython takes each step and evaluates each property again.
+        """
         # If a step has no value, there is no state after it.
         cut_short = answer.value(self.undefined)
         states, steps = self.decode(answer, len(self.moves) - cut_short)
@@ -125,7 +145,8 @@ class InductionSteps(Unrolling):
         for prop in self.assumed:
             if not prop.on_step and not self.protocol.holds(prop, states[0]):
                 raise EngineError(
-                    f"internal error: CPython finds `{prop.name}` false at the start of a counterexample to induction; please report it"
+                    f"internal error: CPython finds `{prop.name}` false at the start of a "
+                    "counterexample to induction; please report it"
                 )
         if goal == DEFINED:
             return Counterexample(
@@ -140,7 +161,9 @@ class InductionSteps(Unrolling):
         )
 
     def _without_value(self, states: Sequence[State], steps: Sequence[Step]) -> str:
-        """CPython's message for the expression without a value in the last step, or in a property after it."""
+        """CPython's message for the expression without a value in the last step, or in a property
+        after it.
+        """
         protocol = self.protocol
         try:
             if len(states) == len(steps):
@@ -150,11 +173,14 @@ class InductionSteps(Unrolling):
         except SpecError as error:
             return str(error)
         raise EngineError(
-            "internal error: CPython finds a value everywhere in a counterexample to induction; please report it"
+            "internal error: CPython finds a value everywhere in a counterexample to induction; "
+            "please report it"
         )
 
     def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
-        """The condition that the last step, or one of some properties after it, evaluates an expression without a value."""
+        """The condition that the last step, or one of some properties after it, evaluates an
+        expression without a value.
+        """
         late = [
             self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties
         ]
@@ -162,7 +188,10 @@ class InductionSteps(Unrolling):
 
 
 def explain_failure(protocol: Protocol, goal: str, states: Sequence[State]) -> Explanation | None:
-    """Why a property is false at the end, confirmed by CPython. None if the goal is not a property of the protocol."""
+    """Why a property is false at the end, confirmed by CPython.
+
+    None if the goal is not a property of the protocol.
+    """
     prop = next((p for p in protocol.ir.properties if p.name == goal), None)
     if prop is None:
         return None
@@ -170,7 +199,8 @@ def explain_failure(protocol: Protocol, goal: str, states: Sequence[State]) -> E
     with guarded(protocol, f"property `{goal}`", states[-1]):
         if protocol.holds(prop, *arguments):
             raise EngineError(
-                f"internal error: CPython finds `{goal}` true at the end of a counterexample to induction; please report it"
+                f"internal error: CPython finds `{goal}` true at the end of a counterexample to "
+                "induction; please report it"
             )
     return explain(protocol, goal, *arguments)
 

@@ -1,7 +1,8 @@
-"""Expressions of a spec as circuits over a finite state: they compute what CPython would compute, for all states at once.
+"""Expressions of a spec as circuits over a finite state: they compute what CPython would compute,
+for all states at once.
 
-Evaluation is as lazy as CPython's. An expression that has no value, or leaves the scope, counts only on the *path* on which CPython would
-evaluate it.
+Evaluation is as lazy as CPython's. An expression that has no value, or leaves the scope, counts
+only on the *path* on which CPython would evaluate it.
 """
 
 from __future__ import annotations
@@ -51,7 +52,9 @@ OPERATIONS: dict[str, Callable[[int, int], int]] = {
 
 
 class Evaluator:
-    """Evaluates expressions in one context: the state, the state after it, local names, and the path."""
+    """Evaluates expressions in one context: the state, the state after it, local names, and the
+    path.
+    """
 
     def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None) -> None:
         self.algebra, self.circuit, self.domains = algebra, algebra.circuit, algebra.domains
@@ -348,7 +351,10 @@ class Evaluator:
     def _joined(
         self, sequence: Entries, window: Entries, last: Element, kept: list[Literal]
     ) -> Entries:
-        """A sequence up to `last`. Each entry is the sequence's own if it is kept, else the window's."""
+        """A sequence up to `last`.
+
+        Each entry is the sequence's own if it is kept, else the window's.
+        """
         entries = []
         for keep, own, new in zip(kept, sequence.entries, window.entries, strict=True):
             entries.append(
@@ -542,10 +548,13 @@ class Evaluator:
         decided: list[Literal] | None = None,
         distinct: bool = False,
     ) -> Iterator[Literal]:
-        """Bind the names to each combination of elements in turn. Yields the condition that the combination belongs to the domains and passes the filters.
+        """Bind the names to each combination of elements in turn.
 
-        The body runs on the path with this condition. The caller may add literals to `decided`: CPython stops as soon as one of them is true.
-        After the last combination, the path is as before.
+        Yields the condition that the combination belongs to the domains and passes the filters.
+
+        The body runs on the path with this condition. The caller may add literals to `decided`:
+        CPython stops as soon as one of them is true. After the last combination, the path is as
+        before.
         """
         if not binders:
             yield TRUE

@@ -1,8 +1,10 @@
-"""Induction over a finite scope: does every step from a state that satisfies all invariants lead to another such state?
+"""Induction over a finite scope: does every step from a state that satisfies all invariants lead to
+another such state?
 
-The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step from a state that satisfies all invariants
-to a state that does not. With k > 1, it is k steps through different states that satisfy them. It shows that the invariants together are
-too weak. It is a violation only if its first state is reachable, which the explorer is asked.
+The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step
+from a state that satisfies all invariants to a state that does not. With k > 1, it is k steps
+through different states that satisfy them. It shows that the invariants together are too weak. It
+is a violation only if its first state is reachable, which the explorer is asked.
 """
 
 from __future__ import annotations
@@ -41,10 +43,13 @@ class InductionResult(EngineResult):
     """The result of an attempt at induction.
 
     Attributes:
-        goals: For each property, `inductive`, `not inductive` or `unknown`, and the seconds that it took.
-        violation: A behaviour that violates a property: from the base case, or from a counterexample whose first state is reachable.
+        goals: For each property, `inductive`, `not inductive` or `unknown`, and the seconds that it
+            took.
+        violation: A behaviour that violates a property: from the base case, or from a
+            counterexample whose first state is reachable.
         bounded: The variables whose sets were tried with at most `slots` members.
-        untested: The properties that were assumed but are not among the goals. They may be false, so without them the goals prove nothing.
+        untested: The properties that were assumed but are not among the goals. They may be false,
+            so without them the goals prove nothing.
         within_slots: Whether it is proved that the `bounded` sets never have more members.
         not_checked: The temporal properties.
         cross_check: CPython's search, if all goals are inductive.
@@ -87,7 +92,10 @@ class InductionResult(EngineResult):
 
     @property
     def verdict(self) -> Verdict:
-        """A counterexample to induction is a violation only if its first state is reachable. Goals hold only together with all that was assumed."""
+        """A counterexample to induction is a violation only if its first state is reachable.
+
+        Goals hold only together with all that was assumed.
+        """
         return (
             "inconclusive"
             if self.trace is None and self.counterexample is not None
@@ -129,10 +137,12 @@ def induct(
     max_memory: int = 10**9,
     progress: Callable[[str, str], None] = lambda *_: None,
 ) -> InductionResult:
-    """Try to show the invariants of a protocol by k-induction at its scope: `induct(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
+    """Try to show the invariants of a protocol by k-induction at its scope:
+    `induct(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
-    All invariants and lemmas are assumed in the states before the last step. The goals are each of them, each action property, and that every
-    expression has a value. Raises IonianError for options that do not fit the protocol.
+    All invariants and lemmas are assumed in the states before the last step. The goals are each of
+    them, each action property, and that every expression has a value. Raises IonianError for
+    options that do not fit the protocol.
 
     Args:
         protocol: The protocol at its scope.
@@ -140,18 +150,21 @@ def induct(
         properties: The only goals, if given.
         slots: The greatest number of members of sets that are too large to try all members.
         timeout: The limit of time, in seconds.
-        max_memory: The limit of memory for the explorer, in bytes. It searches for the first state of a counterexample to induction.
+        max_memory: The limit of memory for the explorer, in bytes. It searches for the first state
+            of a counterexample to induction.
         progress: Called with each goal and its result.
     """
     refresh(protocol)
     if k < 1 or slots < 1 or max_memory < 1 or (timeout is not None and timeout <= 0):
         raise IonianError(
-            f"k, slots and max_memory must be at least 1, and timeout more than 0 seconds; got {k=}, {slots=}, {max_memory=}, {timeout=}"
+            "k, slots and max_memory must be at least 1, and timeout more than 0 seconds; "
+            f"got {k=}, {slots=}, {max_memory=}, {timeout=}"
         )
     wanted = None if properties is None else resolve_names(protocol, "property", properties)
     if wanted is not None and set(wanted) <= {TYPE_INVARIANT}:
         raise IonianError(
-            f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; name another property"
+            f"`{TYPE_INVARIANT}` needs no induction: Z3 uses only values of the declared types; "
+            "name another property"
         )
     deadline = None if timeout is None else time.monotonic() + timeout
 
@@ -199,7 +212,10 @@ class _Attempt:
 
     @property
     def left(self) -> float | None:
-        """The seconds left. If there are none, a small number, so that the next question times out."""
+        """The seconds left.
+
+        If there are none, a small number, so that the next question times out.
+        """
         return None if self.deadline is None else max(0.001, self.deadline - time.monotonic())
 
     def run(self, progress: Callable[[str, str], None]) -> None:
@@ -233,7 +249,10 @@ class _Attempt:
             self._confirm(names)
 
     def _confirm(self, names: tuple[str, ...]) -> None:
-        """All goals are inductive. Let CPython search the scope, and show that the slots suffice."""
+        """All goals are inductive.
+
+        Let CPython search the scope, and show that the slots suffice.
+        """
         result = self.result
         result.cross_check = cross_check([self.protocol], Claim(names, of_one_scope=True))
         if refutation := result.cross_check.refutation:
@@ -273,7 +292,10 @@ class _Attempt:
             yield DEFINED, meets_no_value
 
     def _reachable(self, state: State) -> tuple[str, str]:
-        """Whether the explorer reaches a state, and how far it looked. Raises SpecError if a reachable step or property has no value."""
+        """Whether the explorer reaches a state, and how far it looked.
+
+        Raises SpecError if a reachable step or property has no value.
+        """
         if self.deadline is not None and time.monotonic() > self.deadline:
             return "not known", "no time left"
         systems = self.protocol.quorum_systems
@@ -287,7 +309,10 @@ class _Attempt:
             return "not known", str(error).splitlines()[0]
         if outcome.stopped == "interrupted":
             self.result.stopped = outcome.stopped
-        how = f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}, depth {outcome.depth}"
+        how = (
+            f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}, "
+            f"depth {outcome.depth}"
+        )
         if visited:
             return "reachable", how
         return (
@@ -297,7 +322,11 @@ class _Attempt:
         )
 
     def _searched(self, options: Options, state: State) -> tuple[Outcome, bool]:
-        """Search for a state. CPython searches small spaces, because it finishes before a compiler would. Compiled code searches the others."""
+        """Search for a state.
+
+        CPython searches small spaces, because it finishes before a compiler would. Compiled code
+        searches the others.
+        """
         before = memory.held()
         limit = before + min(self.max_memory, _SMALL)
         outcome, visited = interpreter.explore_for(

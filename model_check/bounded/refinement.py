@@ -1,7 +1,8 @@
-"""A refinement mapping at a scope as circuits: is a step, seen through the mapping, a step of the abstract protocol?
+"""A refinement mapping at a scope as circuits: is a step, seen through the mapping, a step of the
+abstract protocol?
 
-The answer is no if every abstract action, with all possible arguments, leads to another state. So all combinations are written out, and the
-solver has nothing to choose.
+The answer is no if every abstract action, with all possible arguments, leads to another state. So
+all combinations are written out, and the solver has nothing to choose.
 """
 
 from __future__ import annotations
@@ -23,7 +24,8 @@ class Abstraction:
     def unmatched(self, before: Variables, after: Variables) -> Literal:
         """The condition that a step does not refine the abstract protocol.
 
-        The images of both states have a value. The second image is neither equal to the first, nor one abstract step away from it.
+        The images of both states have a value. The second image is neither equal to the first, nor
+        one abstract step away from it.
         """
         (old, missing), (new, missing_after) = self._image(before), self._image(after)
         allowed = [self.encoder.same(old, new)]

@@ -1,7 +1,9 @@
-"""Initial states and steps of a protocol as circuits: the state after a step is a function of the state before and of choices.
+"""Initial states and steps of a protocol as circuits: the state after a step is a function of the
+state before and of choices.
 
-The choices are fresh variables: one literal for each action, and one for each possible element of a parameter. A step takes exactly one
-action. Actions share the choices of parameters with the same domain.
+The choices are fresh variables: one literal for each action, and one for each possible element of a
+parameter. A step takes exactly one action. Actions share the choices of parameters with the same
+domain.
 """
 
 from __future__ import annotations
@@ -28,7 +30,10 @@ from spec.language.types import SetType, Type, closure
 
 
 class Executor(Evaluator):
-    """Executes statements. They change the state along the path, and a guard that fails ends the path."""
+    """Executes statements.
+
+    They change the state along the path, and a guard that fails ends the path.
+    """
 
     def run(self, statements: tuple[ir.Statement, ...]) -> None:
         """Execute statements in order, up to a guard that certainly fails."""
@@ -112,7 +117,10 @@ class Executor(Evaluator):
         return [self.value_as(Element, k) for k in keys]
 
     def change(self, variable: str, keys: list[Element], new: Callable[[Value], Value]) -> None:
-        """Change a variable, or the entry with these keys. `new` computes the new value from the old one. In init, there is no old value."""
+        """Change a variable, or the entry with these keys.
+
+        `new` computes the new value from the old one. In init, there is no old value.
+        """
         held = self.now.get(variable, Slots(()))
         if keys:
             assert isinstance(held, Table)
@@ -129,7 +137,9 @@ class Executor(Evaluator):
 
 @dataclass
 class Choice:
-    """A fresh choice for a parameter: a literal for each possible element, at most one of them true, and the chosen element."""
+    """A fresh choice for a parameter: a literal for each possible element, at most one of them
+    true, and the chosen element.
+    """
 
     made: list[Literal]
     value: Value
@@ -137,7 +147,9 @@ class Choice:
 
 @dataclass
 class Start:
-    """The initial states, the arguments of init with their types, and the conditions for valid choices (`valid`)."""
+    """The initial states, the arguments of init with their types, and the conditions for valid
+    choices (`valid`).
+    """
 
     state: Variables
     valid: list[Literal]
@@ -146,7 +158,9 @@ class Start:
 
 @dataclass
 class Taken:
-    """An action within a step: the literal that is true if the step takes it, its arguments, and its condition."""
+    """An action within a step: the literal that is true if the step takes it, its arguments, and
+    its condition.
+    """
 
     action: ir.Action
     literal: Literal
@@ -163,7 +177,9 @@ class Move:
     actions: list[Taken]
     valid: list[Literal]
     undefined: Literal
-    """The action that is taken evaluates an expression without a value. The state after it then has no meaning."""
+    """The action that is taken evaluates an expression without a value. The state after it then has
+    no meaning.
+    """
 
     def decode(self, domains: Domains, answer: Answer) -> Step:
         """The step in a model."""
@@ -175,7 +191,10 @@ class Move:
 
 
 class Encoder:
-    """The initial states, steps and properties of a protocol over one circuit. Another protocol's encoder may share the circuit."""
+    """The initial states, steps and properties of a protocol over one circuit.
+
+    Another protocol's encoder may share the circuit.
+    """
 
     def __init__(
         self, protocol: Protocol, mask_limit: int = MASK_LIMIT, circuit: Circuit | None = None
@@ -288,7 +307,10 @@ class Encoder:
         pool: dict[tuple[object, int], Choice],
         valid: list[Literal],
     ) -> list[Value]:
-        """The arguments of an action, taken from the pool of choices. The executor's path then begins with the condition that each was chosen."""
+        """The arguments of an action, taken from the pool of choices.
+
+        The executor's path then begins with the condition that each was chosen.
+        """
         used: dict[object, int] = {}
         arguments: list[Value] = []
         for parameter in action.parameters:
@@ -313,7 +335,10 @@ class Encoder:
     def run(
         self, executor: Executor, action: ir.Action, literal: Literal, arguments: list[Value]
     ) -> tuple[Taken, Variables]:
-        """Execute an action with given arguments. Returns whether it is enabled or has no value, and the state after it."""
+        """Execute an action with given arguments.
+
+        Returns whether it is enabled or has no value, and the state after it.
+        """
         executor.names = dict(zip((p.name for p in action.parameters), arguments, strict=True))
         executor.run(action.body)
         undefined = self.circuit.any_of(executor.undefined)

@@ -1,8 +1,9 @@
 """Symmetry breaking over behaviours: interchangeable elements are first used in their order.
 
-Take the elements of an unordered sort in the order in which they first appear as arguments. Rename the first one to e1, the second to e2,
-and so on. The result is a behaviour of the same length, which violates the same properties. So the search only needs behaviours in which the
-elements first appear in their order.
+Take the elements of an unordered sort in the order in which they first appear as arguments. Rename
+the first one to e1, the second to e2, and so on. The result is a behaviour of the same length,
+which violates the same properties. So the search only needs behaviours in which the elements first
+appear in their order.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ from spec.quorums import symmetric
 
 
 class Precedence:
-    """The elements used so far, for each unordered sort whose quorum system does not tell them apart."""
+    """The elements used so far, for each unordered sort whose quorum system does not tell them
+    apart.
+    """
 
     def __init__(self, encoder: Encoder) -> None:
         self.encoder, self.circuit = encoder, encoder.circuit

@@ -1,4 +1,7 @@
-"""States and steps of a finite scope, one after the other, as circuits. CPython takes each step of a model again."""
+"""States and steps of a finite scope, one after the other, as circuits.
+
+CPython takes each step of a model again.
+"""
 
 from __future__ import annotations
 
@@ -33,19 +36,25 @@ class Unrolling:
 
     # A property of steps reads the last two states: `states[-1 - on_step:]`.
     def value(self, prop: ir.Property) -> tuple[Literal, Literal]:
-        """Whether a property is true in the last state (or of the step to it), and whether it has a value."""
+        """Whether a property is true in the last state (or of the step to it), and whether it has a
+        value.
+        """
         holds, undefined = self.encoder.holds(prop, *self.states[-1 - prop.on_step :])
         return holds, -undefined
 
     def decode(self, answer: Answer, count: int) -> tuple[list[State], list[Step]]:
-        """The first `count` steps of a model, and their states. EngineError if CPython takes a step differently."""
+        """The first `count` steps of a model, and their states.
+
+        EngineError if CPython takes a step differently.
+        """
         domains = self.encoder.domains
         states = [domains.decode_state(answer, s) for s in self.states[: count + 1]]
         steps = [move.decode(domains, answer) for move in self.moves[:count]]
         for number, step in enumerate(steps, start=1):
             if not leads(self.protocol, states[number - 1], step, states[number]):
                 raise EngineError(
-                    f"internal error: CPython takes step {number} of the solver's behaviour, {step}, otherwise; please report it"
+                    f"internal error: CPython takes step {number} of the solver's behaviour, "
+                    f"{step}, otherwise; please report it"
                 )
         return states, steps
 
@@ -56,7 +65,10 @@ def evaluate(
     states: Sequence[State],
     shown: State | None = None,
 ) -> None:
-    """Evaluate properties at the end of a behaviour. SpecError, with the state `shown`, for an expression without a value."""
+    """Evaluate properties at the end of a behaviour.
+
+    SpecError, with the state `shown`, for an expression without a value.
+    """
     for prop in properties:
         if not prop.on_step or len(states) > 1:
             with guarded(protocol, f"property `{prop.name}`", shown):

@@ -1,12 +1,15 @@
 """Values of the spec language at a scope as Boolean circuits, and the finite domains of types.
 
-An element of a sort or enumeration has one literal for each possible element. Exactly one of them is true. Impossible elements have the
-constant false. Constants are folded, so a formula only contains values that are possible.
+An element of a sort or enumeration has one literal for each possible element. Exactly one of them
+is true. Impossible elements have the constant false. Constants are folded, so a formula only
+contains values that are possible.
 
-A set with few possible members has one literal for each. Other sets are lists of *slots*: each has a member, and whether it is used. A step
-fills at most as many slots as it has insertions. So if the first state is given, the slots represent every set exactly.
+A set with few possible members has one literal for each. Other sets are lists of *slots*: each has
+a member, and whether it is used. A step fills at most as many slots as it has insertions. So if the
+first state is given, the slots represent every set exactly.
 
-`None` in place of a value means that there is never a value: beyond the end of a sequence, or within an `Option` that is None.
+`None` in place of a value means that there is never a value: beyond the end of a sequence, or
+within an `Option` that is None.
 """
 
 from __future__ import annotations
@@ -81,7 +84,10 @@ class Record:
 
 @dataclass(frozen=True, slots=True)
 class Mask:
-    """A set with one literal for each possible member, by the member's number in its type's domain. Missing literals are false."""
+    """A set with one literal for each possible member, by the member's number in its type's domain.
+
+    Missing literals are false.
+    """
 
     of: Type
     bits: tuple[tuple[int, Literal], ...]
@@ -89,14 +95,19 @@ class Mask:
 
 @dataclass(frozen=True, slots=True)
 class Slots:
-    """A set as a list of slots: whether the slot is used, and its member. Two slots may have the same member."""
+    """A set as a list of slots: whether the slot is used, and its member.
+
+    Two slots may have the same member.
+    """
 
     members: tuple[tuple[Literal, Value], ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Entries:
-    """A sequence or window: the position before the first entry, the position of the last one, and the entries at positions 1..N."""
+    """A sequence or window: the position before the first entry, the position of the last one, and
+    the entries at positions 1..N.
+    """
 
     after: Element
     last: Element
@@ -343,7 +354,10 @@ class Algebra:
     # --- choosing between values
 
     def choose(self, cases: Sequence[tuple[Literal, Value]]) -> Value:
-        """The value whose literal is true. If not exactly one literal is true, the result has no meaning."""
+        """The value whose literal is true.
+
+        If not exactly one literal is true, the result has no meaning.
+        """
         cases = [(c, v) for c, v in cases if c != FALSE] or cases[:1]
         grouped: dict[Value, list[Literal]] = {}
         for condition, value in cases:
@@ -435,7 +449,8 @@ class Algebra:
     ) -> Slots:
         """Choose between sets of slots.
 
-        Slots that all cases have in common stay as they are. The others are chosen one by one, so the result has as many slots as the largest case.
+        Slots that all cases have in common stay as they are. The others are chosen one by one, so
+        the result has as many slots as the largest case.
         """
         common = 0
         for level in zip(*(members for _, members in cases), strict=False):
@@ -591,7 +606,10 @@ class Algebra:
         return Mask(of, numbers.cases)
 
     def _numbers(self, of: Type, value: Value) -> Iterator[tuple[int, Literal]]:
-        """The possible numbers of a value in its type's domain. Each has the condition that the value has this number."""
+        """The possible numbers of a value in its type's domain.
+
+        Each has the condition that the value has this number.
+        """
         for number in range(self.domains.count(of)):
             match = self.equal(value, self.domains.member(of, number))
             if match != FALSE:
@@ -672,7 +690,9 @@ class Algebra:
     def moved(
         self, value: Entries, by: Sequence[tuple[Literal, int]], length: dict[int, Literal]
     ) -> Entries:
-        """The entries of a sequence, each so many positions further to the front, with a new length."""
+        """The entries of a sequence, each so many positions further to the front, with a new
+        length.
+        """
         places = range(1, len(value.entries) + 1)
         held = [
             self._perhaps(

@@ -1,40 +1,45 @@
 """Explores the states of a small cluster: `check`, `refine`, `simulate`, `break`.
 
-There are two explorers. `interpreter.py` runs the spec under CPython and compares whole states: slow, exact, and right where
-the two differ. `native` compiles the spec: fast, and used unless asked otherwise.
+There are two explorers. `interpreter.py` runs the spec under CPython and compares whole states:
+slow, exact, and right where the two differ. `native` compiles the spec: fast, and used unless asked
+otherwise.
 
-**The contract** (`contract.py`). Both search breadth-first in the same order: the initial states in order, then each state's
-steps in the order of `Protocol.successors`. Both count the same things, and report the first violation in this order, after its
-level is finished. So every figure of a run (counts, depth, coverage, witnesses, the counterexample) is the same in both, for
-any number of workers. Tests compare them on the shipped protocols and on random ones. A search with covering has its own
-order, and only the native explorer has it (`native/covering`).
+**The contract** (`contract.py`). Both search breadth-first in the same order: the initial states in
+order, then each state's steps in the order of `Protocol.successors`. Both count the same things,
+and report the first violation in this order, after its level is finished. So every figure of a run
+(counts, depth, coverage, witnesses, the counterexample) is the same in both, for any number of
+workers. Tests compare them on the shipped protocols and on random ones. A search with covering has
+its own order, and only the native explorer has it (`native/covering`).
 
-**Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. HOLDS rests on the explorer: on the generated
-code, and on no two states sharing a 64-bit fingerprint. The probability of a collision is at most (distinct states)² / 2⁶⁵. Searches
-on disk or on many machines use 96 bits. The interpreter uses no fingerprints.
+**Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. HOLDS rests on
+the explorer: on the generated code, and on no two states sharing a 64-bit fingerprint. The
+probability of a collision is at most (distinct states)² / 2⁶⁵. Searches on disk or on many machines
+use 96 bits. The interpreter uses no fingerprints.
 
-**Refinement** (`refine.py`). The mapping gives an abstract state for each state. A step is allowed if both abstract states are
-equal, or if the abstract protocol has a step from the first to the second. The abstract protocol's own actions decide that, and
-nothing else is assumed of it.
+**Refinement** (`refine.py`). The mapping gives an abstract state for each state. A step is allowed
+if both abstract states are equal, or if the abstract protocol has a step from the first to the
+second. The abstract protocol's own actions decide that, and nothing else is assumed of it.
 
-**Liveness** (`liveness`) needs all steps between the states. It is checked after safety, and only if a spec has temporal properties.
+**Liveness** (`liveness`) needs all steps between the states. It is checked after safety, and only
+if a spec has temporal properties.
 
-**Random walks** (`random_walks.py`) are for scopes that are too large to explore. They find violations and never show their
-absence. `walk_guide.py` steers them to rare actions and rare values. A seed gives the same walks in
-both explorers.
+**Random walks** (`random_walks.py`) are for scopes that are too large to explore. They find
+violations and never show their absence. `walk_guide.py` steers them to rare actions and rare
+values. A seed gives the same walks in both explorers.
 
-**Reductions** are in `reduction`. A protocol names those that the command line uses by default (`default_reductions`). For Raft
-these are symmetry and the reduction of messages.
+**Reductions** are in `reduction`. A protocol names those that the command line uses by default
+(`default_reductions`). For Raft these are symmetry and the reduction of messages.
 
-**Rule removal** (`rule_removal.py`) removes one safety rule at a time and looks for the property that then fails. Where the
-search is deep, named constraints keep it small. A violation found under constraints is still one of the protocol without the
-rule, but a shorter one may lie outside them.
+**Rule removal** (`rule_removal.py`) removes one safety rule at a time and looks for the property
+that then fails. Where the search is deep, named constraints keep it small. A violation found under
+constraints is still one of the protocol without the rule, but a shorter one may lie outside them.
 
 Also in this folder:
 
 - `result.py`: what `check` returns.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
-- `ladder.py`, `thorough.py`: the scopes that a spec declares for its rules, and the check of all of them.
+- `ladder.py`, `thorough.py`: the scopes that a spec declares for its rules, and the check of all of
+  them.
 - `cross_check.py`: the short search by CPython before a solver's green verdict.
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.

@@ -1,7 +1,9 @@
-"""Gives each free choice in a counterexample a value of its own: two client requests write v1 and v2, not v1 twice.
+"""Gives each free choice in a counterexample a value of its own: two client requests write v1 and
+v2, not v1 twice.
 
-A search needs fewer states with a single value. But then a run that loses a write shows the same value before and after. So the run is
-repeated with more values: each step does the same as before, but for the values. CPython takes each step, and confirms the violation.
+A search needs fewer states with a single value. But then a run that loses a write shows the same
+value before and after. So the run is repeated with more values: each step does the same as before,
+but for the values. CPython takes each step, and confirms the violation.
 """
 
 from __future__ import annotations
@@ -20,7 +22,10 @@ from spec.language.types import SortType
 def with_distinct_values(
     protocol: Protocol, trace: Trace, explanation: Explanation
 ) -> tuple[Trace, Explanation]:
-    """The counterexample with a new value for each free choice. If the protocol does not allow that, the counterexample as it is."""
+    """The counterexample with a new value for each free choice.
+
+    If the protocol does not allow that, the counterexample as it is.
+    """
     for name, sort in _single_values(protocol).items():
         choices = sum(_chooses(protocol, step, sort) for step, _ in trace.steps)
         if choices < 2:
@@ -40,7 +45,9 @@ def with_distinct_values(
 
 
 def _single_values(protocol: Protocol) -> dict[str, SortType]:
-    """The sorts with one element in this scope that are only data: no variable has an entry for each element, and they form no quorums."""
+    """The sorts with one element in this scope that are only data: no variable has an entry for
+    each element, and they form no quorums.
+    """
     others = {
         key.name for variable in protocol.ir.variables for key in variable.keys
     } | ir.sorts_with_quorums(protocol.ir)
@@ -57,7 +64,10 @@ def _chooses(protocol: Protocol, step: Step, sort: SortType) -> bool:
 
 
 def _repeated(protocol: Protocol, trace: Trace, sort: SortType) -> Trace | None:
-    """The same steps, with the next unused element for each free choice. None if there is no such run."""
+    """The same steps, with the next unused element for each free choice.
+
+    None if there is no such run.
+    """
     value = sort.cls
     assert issubclass(value, Sort)
     same: Permutation = {

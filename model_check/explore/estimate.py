@@ -1,9 +1,10 @@
 """Estimates how many states a search will find, from the sizes of its levels so far.
 
-Levels first grow, then shrink, and their growth falls nearly evenly: the logarithm of the ratio of neighbouring levels lies near a
-line. So the line through the last ratios gives the levels to come. Lines through more and through fewer of them show how sure this
-is. On 20 scopes of the shipped specs with up to 8 million states, the range was right after 148 of 151 levels. After as many
-others it was too early to say.
+Levels first grow, then shrink, and their growth falls nearly evenly: the logarithm of the ratio of
+neighbouring levels lies near a line. So the line through the last ratios gives the levels to come.
+Lines through more and through fewer of them show how sure this is. On 20 scopes of the shipped
+specs with up to 8 million states, the range was right after 148 of 151 levels. After as many others
+it was too early to say.
 """
 
 from __future__ import annotations
@@ -24,7 +25,9 @@ _LARGEST = 1e18
 
 
 def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, int] | None:
-    """The least and the greatest number of states to expect, in all or up to a depth; None if it is too early to say."""
+    """The least and the greatest number of states to expect, in all or up to a depth; None if it is
+    too early to say.
+    """
     if len(levels) < _FEWEST_LEVELS:
         return None
     growth = np.diff(np.log(levels))

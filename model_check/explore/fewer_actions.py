@@ -1,4 +1,5 @@
-"""Searches with only some actions of a protocol, and turns what it finds into a short run of the whole.
+"""Searches with only some actions of a protocol, and turns what it finds into a short run of the
+whole.
 
 Each run with fewer actions is a run of the whole protocol. So a violation counts, but "holds"
 says nothing about the whole.

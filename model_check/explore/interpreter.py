@@ -1,6 +1,9 @@
-"""The reference explorer: CPython runs the spec itself and compares whole states. It is slow and exact, and right if engines differ.
+"""The reference explorer: CPython runs the spec itself and compares whole states.
 
-The order of the search is the contract in `model_check/explore/contract.py`. It is breadth-first, so counterexamples are the shortest.
+It is slow and exact, and right if engines differ.
+
+The order of the search is the contract in `model_check/explore/contract.py`. It is breadth-first,
+so counterexamples are the shortest.
 """
 
 from __future__ import annotations
@@ -49,7 +52,9 @@ _LOOK_EVERY = 256
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Node:
-    """A state that was found, the node before it, and the position of the step among that node's successors."""
+    """A state that was found, the node before it, and the position of the step among that node's
+    successors.
+    """
 
     state: State
     parent: _Node | None
@@ -70,7 +75,9 @@ Permutation = Mapping[Sort, Sort]
 
 
 def permute(value: Any, mapping: Permutation) -> Any:
-    """A value (or state) in which the elements of unordered sorts are replaced according to the mapping."""
+    """A value (or state) in which the elements of unordered sorts are replaced according to the
+    mapping.
+    """
     match value:
         case Sort():
             return mapping.get(value, value)
@@ -100,7 +107,10 @@ def permute(value: Any, mapping: Permutation) -> Any:
 
 
 def permutations(protocol: Protocol) -> list[Permutation]:
-    """All permutations of the unordered sorts, except the identity. Raises IonianError if the protocol is not symmetric under them."""
+    """All permutations of the unordered sorts, except the identity.
+
+    Raises IonianError if the protocol is not symmetric under them.
+    """
     choices: list[list[dict[Sort, Sort]]] = []
     for name, sort in protocol.sort_names().items():
         if not issubclass(sort.cls, Sort):
@@ -109,7 +119,8 @@ def permutations(protocol: Protocol) -> list[Permutation]:
         system = protocol.quorum_systems.get(name)
         if system is not None and not symmetric(system, size):
             raise IonianError(
-                f"symmetry: the quorum system of `{name}` tells its members apart; check without symmetry, or with majorities"
+                f"symmetry: the quorum system of `{name}` tells its members apart; "
+                "check without symmetry, or with majorities"
             )
         members = elements(sort.cls, size)
         choices.append(
@@ -144,7 +155,10 @@ class Checks:
         self.mapping = None if refinement is None else RefinementMapping(protocol, refinement)
 
     def holds(self, prop: ir.Property, state: State, after: State | None = None) -> bool:
-        """The value of a property. Raises SpecError with the place if an expression has no value."""
+        """The value of a property.
+
+        Raises SpecError with the place if an expression has no value.
+        """
         with guarded(self.protocol, f"property `{prop.name}`", state):
             return self.protocol.holds(prop, state, after)
 
@@ -176,7 +190,9 @@ class Checks:
     def witness(
         self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
     ) -> None:
-        """Note the depth of the witnesses that a state (or the step to `after`) shows for the first time, or sooner than before."""
+        """Note the depth of the witnesses that a state (or the step to `after`) shows for the first
+        time, or sooner than before.
+        """
         for witness in self.witnesses:
             known = reached[witness.name]
             if (
@@ -244,7 +260,9 @@ class _Search:
         """Whether a step of the present state would leave the scope."""
 
     def known(self, state: State) -> State | None:
-        """The state already seen that equals this one, or with symmetry is a permutation of it; None if the state is new."""
+        """The state already seen that equals this one, or with symmetry is a permutation of it;
+        None if the state is new.
+        """
         if state in self.seen:
             return state
         images = (permute(state, mapping) for mapping in self.images)
@@ -293,7 +311,10 @@ class _Search:
         return (limit is None or node.depth < limit) and self.checks.expands(node.state)
 
     def successors(self, node: _Node) -> Iterator[tuple[_Node, ActionCoverage]]:
-        """Take and check all steps of a state. Yields a node for each state after them, with the coverage of its action."""
+        """Take and check all steps of a state.
+
+        Yields a node for each state after them, with the coverage of its action.
+        """
         for here, action, after in self.taken(node.state):
             coverage = self.outcome.coverage[action]
             coverage.enabled += 1
@@ -332,7 +353,9 @@ class _Search:
                 self.outcome.left_scope.add(step.action)
 
     def ends(self, node: _Node) -> None:
-        """Count or report a state without steps, unless the spec says that the protocol may end there."""
+        """Count or report a state without steps, unless the spec says that the protocol may end
+        there.
+        """
         if not self.options.deadlock or may_end(self.protocol, node.state):
             return
         if self.leaves_scope and not is_deadlock(self.protocol, node.state):

@@ -40,7 +40,9 @@ class Ladder:
             raise spec.ir.place.error(f"`scope_ladder` of {spec.ir.name}: {error}") from None
 
     def includes(self, scope: Scope, other: Scope) -> bool:
-        """Whether a scope has each sort at least as large as another one, and the same constants."""
+        """Whether a scope has each sort at least as large as another one, and the
+        same constants.
+        """
         constants = {name for name, _ in self.spec.ir.constants}
         for name, size in other.sizes.items():
             own = scope.sizes.get(name, 0)
@@ -76,7 +78,10 @@ class Ladder:
         return default if rung is None or self.showing(others) else rung.scope
 
     def unreduced_scope(self, scope: Scope) -> Scope | None:
-        """A scope whose search ends without `--eager`: the given one if possible. None if unknown."""
+        """A scope whose search ends without `--eager`: the given one if possible.
+
+        None if unknown.
+        """
         known = [rung.scope for rung in self.rungs if rung.unreduced]
         if self.spec.default_scope is not None and "eager" not in self.spec.default_reductions:
             known.append(self.spec.default_scope)

@@ -27,7 +27,9 @@ def _process(number: int) -> psutil.Process:
 
 
 def limit_of(max_memory: int | None) -> int:
-    """The most memory that this process may hold, in bytes: `max_memory`, or four fifths of what the machine or the container has."""
+    """The most memory that this process may hold, in bytes: `max_memory`, or four fifths of what
+    the machine or the container has.
+    """
     return max_memory or int(min([psutil.virtual_memory().total, *_container_limits()]) * _SHARE)
 
 
@@ -50,7 +52,8 @@ def _container_limits(
         folder, name = (
             (mounts / "memory", "memory.limit_in_bytes") if controllers else (mounts, "memory.max")
         )
-        # Within a container the path may be the host's. Its folders are then missing, and the container's own limit is at the top.
+        # Within a container the path may be the host's. Its folders are then missing, and the
+        # container's own limit is at the top.
         for group in (folder / path[1:], *(folder / path[1:]).parents):
             found = group / name
             if found.is_file() and (limit := found.read_text().strip()).isdigit():

@@ -1,9 +1,13 @@
-"""Random walks: how steps are chosen, the same in both engines, and the interpreter's implementation.
+"""Random walks: how steps are chosen, the same in both engines, and the interpreter's
+implementation.
 
-1. A walk begins at an initial state, chosen uniformly from `Protocol.initial_states()`. This state is checked.
-2. An action is chosen uniformly from those with a step that changes the state, in the order of their definition. Then one of these steps
-   is chosen uniformly, in the order of `Protocol.successors()`. The step is checked, then the state after it.
-3. A walk ends after a given number of steps, or if no step changes the state. The first violation ends all walks.
+1. A walk begins at an initial state, chosen uniformly from `Protocol.initial_states()`. This state
+   is checked.
+2. An action is chosen uniformly from those with a step that changes the state, in the order of
+   their definition. Then one of these steps is chosen uniformly, in the order of
+   `Protocol.successors()`. The step is checked, then the state after it.
+3. A walk ends after a given number of steps, or if no step changes the state. The first violation
+   ends all walks.
 
 With `Task.guided`, `walk_guide.py` gives the beginning of a walk, and weighs the actions.
 
@@ -45,7 +49,9 @@ _MASK = (1 << 64) - 1
 
 
 class Draws:
-    """The splitmix64 generator (Steele, Lea and Flood, *Fast splittable pseudorandom number generators*, OOPSLA 2014)."""
+    """The splitmix64 generator (Steele, Lea and Flood, *Fast splittable pseudorandom number
+    generators*, OOPSLA 2014).
+    """
 
     def __init__(self, seed: int) -> None:
         self.state = seed & _MASK
@@ -58,13 +64,18 @@ class Draws:
         return z ^ z >> 31
 
     def below(self, count: int) -> int:
-        """A number below `count`, from the upper 32 bits. All have the same probability, up to one part in 2³² / count."""
+        """A number below `count`, from the upper 32 bits.
+
+        All have the same probability, up to one part in 2³² / count.
+        """
         return (self.next() >> 32) * count >> 32
 
 
 @dataclass(frozen=True)
 class Task:
-    """The task of random walks: the seed, the number of walks, and the greatest number of steps in each. `properties` is as in `Options`."""
+    """The task of random walks: the seed, the number of walks, and the greatest number of steps in
+    each. `properties` is as in `Options`.
+    """
 
     seed: int = 0
     walks: int = 100
@@ -82,8 +93,9 @@ class Task:
 class Walked(Figures):
     """The result of random walks.
 
-    `witnesses` has the least number of steps at which each was reached. `coverage` counts the argument tuples and the enabled steps of each
-    state that a walk left, and the new states that it reached.
+    `witnesses` has the least number of steps at which each was reached. `coverage` counts the
+    argument tuples and the enabled steps of each state that a walk left, and the new states that it
+    reached.
     """
 
     walks: int = 0
@@ -172,7 +184,10 @@ class Walker:
             self.met.violation = Violation(violated, tuple(path))
 
     def _step(self, state: State) -> _Move | None:
-        """The chosen step: its action, its position among the successors, and the state after it. None if no step changes the state."""
+        """The chosen step: its action, its position among the successors, and the state after it.
+
+        None if no step changes the state.
+        """
         moving: dict[str, list[_Move]] = {}
         position = 0
         for step, after in attempts(self.protocol, state):

@@ -1,4 +1,6 @@
-"""Checks refinement on every transition: each step of a protocol must be a step of the abstract one, or a stutter."""
+"""Checks refinement on every transition: each step of a protocol must be a step of the abstract
+one, or a stutter.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +27,8 @@ from spec.language import IonianError, Protocol, State, ir
 class RefinementResult(Result):
     """The result of a refinement check.
 
-    The trace of a violation ends with the step (or is the initial state) that the abstract protocol does not allow. `images` are the abstract
-    states before and after that step.
+    The trace of a violation ends with the step (or is the initial state) that the abstract protocol
+    does not allow. `images` are the abstract states before and after that step.
     """
 
     abstract: str
@@ -80,14 +82,18 @@ class RefinementResult(Result):
 
 
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:
-    """The refinement mapping from a protocol to an abstract one. Raises IonianError if there is none."""
+    """The refinement mapping from a protocol to an abstract one.
+
+    Raises IonianError if there is none.
+    """
     for found in protocol.ir.refinements:
         if found.target is abstract or _is_copy(found.target, abstract):
             return found
     there = ", ".join(r.target.__name__ for r in protocol.ir.refinements)
     others = f" (it maps to {there})" if there else ""
     raise IonianError(
-        f"{protocol.ir.name} has no refinement mapping to {abstract.ir.name}{others}; write one with @refines({abstract.ir.name})"
+        f"{protocol.ir.name} has no refinement mapping to {abstract.ir.name}{others}; "
+        f"write one with @refines({abstract.ir.name})"
     )
 
 
@@ -97,7 +103,8 @@ def _is_copy(one: type[Protocol], other: type[Protocol]) -> bool:
 
 
 def refused_images(protocol: Protocol, mapping: str, trace: Trace) -> tuple[State, ...]:
-    """The abstract states before and after a trace's last step, or that of its initial state if it has no step.
+    """The abstract states before and after a trace's last step, or that of its initial state if it
+    has no step.
 
     Empty if the abstract protocol allows the step.
     """
@@ -123,7 +130,9 @@ def refine(
     on: str | None = None,
     progress: Callable[[Progress], None] | None = None,
 ) -> RefinementResult:
-    """Explore a protocol at its scope and check every step against the abstract protocol: `refine(Paxos(scope), Voting)`."""
+    """Explore a protocol at its scope and check every step against the abstract protocol:
+    `refine(Paxos(scope), Voting)`.
+    """
     protocol = searchable(protocol)
     mapping = mapping_to(type(protocol), abstract)
     options = Options(
@@ -196,6 +205,7 @@ def _confirmed(protocol: Protocol, result: RefinementResult) -> RefinementResult
         )
         if not result.images:
             raise EngineError(
-                f"internal error: the engine refuses step {len(trace.steps)}, CPython finds it allowed; please report it"
+                f"internal error: the engine refuses step {len(trace.steps)}, "
+                "CPython finds it allowed; please report it"
             )
     return result

@@ -18,8 +18,8 @@ from spec.language import Scope
 class Result(EngineResult, Outcome):
     """The result of a check, within `origin.scope` and `bounds`.
 
-    `depth` is the number of steps from an initial state to the deepest level. `witnesses` has the depth at which each witness was
-    first reached, or None. `properties` lists what was checked.
+    `depth` is the number of steps from an initial state to the deepest level. `witnesses` has the
+    depth at which each witness was first reached, or None. `properties` lists what was checked.
     """
 
     engine: str
@@ -30,11 +30,15 @@ class Result(EngineResult, Outcome):
     properties: tuple[str, ...] = ()
     bounds: Bounds = field(default_factory=Bounds)
     ignored: tuple[str, ...] = ()
-    """The history variables that did not tell states apart, because no checked property reads them."""
+    """The history variables that did not tell states apart, because no checked property
+    reads them.
+    """
     needs_history: str = ""
     """A property that is violated in a run on which unread history leaves the scope."""
     checked: tuple[str, ...] = ()
-    """The properties or the mapping that count for the gate. The type invariant counts only if it was asked for."""
+    """The properties or the mapping that count for the gate. The type invariant counts only if it
+    was asked for.
+    """
     not_checked: tuple[str, ...] = ()
     """The temporal properties that the bounds of the search exclude. The verdict names them."""
     asked_scope: Scope | None = None
@@ -90,7 +94,9 @@ class Result(EngineResult, Outcome):
 
     @property
     def collision_chance(self) -> float:
-        """The probability of a fingerprint collision, which can hide a state; 0 if states were compared in full."""
+        """The probability of a fingerprint collision, which can hide a state; 0 if states were
+        compared in full.
+        """
         return (
             0.0
             if self.exact

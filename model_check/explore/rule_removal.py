@@ -1,10 +1,11 @@
-"""Removes each safety rule of a protocol in turn: which property then fails, and after how many steps?
+"""Removes each safety rule of a protocol in turn: which property then fails, and after how many
+steps?
 
 For a shipped spec, `spec/rules/` names a search for each rule. CPython replays each violation step
 by step.
 
-The length is the shortest at this scope or, with constraints, the shortest within them. Covering visits far fewer
-states and needs no constraints, but its counterexamples may be longer.
+The length is the shortest at this scope or, with constraints, the shortest within them. Covering
+visits far fewer states and needs no constraints, but its counterexamples may be longer.
 """
 
 from __future__ import annotations
@@ -108,12 +109,17 @@ EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
 
 
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
-    """The experiments of a shipped protocol. For other protocols: each rule, at its rung or the default scope. Raises IonianError if there are no rules."""
+    """The experiments of a shipped protocol.
+
+    For other protocols: each rule, at its rung or the default scope. Raises IonianError if there
+    are no rules.
+    """
     if is_shipped(protocol):
         return EXPERIMENTS[protocol.__name__]
     if not protocol.ir.rules:
         raise IonianError(
-            f'{protocol.ir.name} has no named rules to remove; name a guard: require(condition, rule="...")'
+            f"{protocol.ir.name} has no named rules to remove; name a guard: "
+            'require(condition, rule="...")'
         )
     scope = protocol.default_scope
     if scope is None:
@@ -132,7 +138,10 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
 
 
 def with_covering(protocol: type[Protocol], experiment: Experiment, cover: bool) -> Experiment:
-    """The experiment with or without covering. With it, a rule that the ladder shows needs no constraints."""
+    """The experiment with or without covering.
+
+    With it, a rule that the ladder shows needs no constraints.
+    """
     rung = Ladder.of(protocol).showing([rule_id(experiment.rule)])
     if cover and rung is not None and rung.scope == experiment.scope:
         return replace(experiment, cover=True, constraints=())
@@ -146,9 +155,12 @@ def run_experiment(
     progress: Callable[[Progress], None] | None = None,
     engine: str = "native",
 ) -> RemovalResult:
-    """Search the protocol without the rule, breadth-first. Symmetry is used if the quorums allow it.
+    """Search the protocol without the rule, breadth-first.
 
-    The scopes have few values, which keeps the searches small. The counterexample has a new value for each free choice.
+    Symmetry is used if the quorums allow it.
+
+    The scopes have few values, which keeps the searches small. The counterexample has a new value
+    for each free choice.
     """
     # "quorums intersect" is an assumption, and only the quorum system takes it away.
     is_assumption = experiment.quorums and rule_id(experiment.rule) not in dict(protocol.ir.rules)

@@ -1,4 +1,7 @@
-"""Random walks with a seed, for scopes that are too large to explore. They find violations, but never show that there are none."""
+"""Random walks with a seed, for scopes that are too large to explore.
+
+They find violations, but never show that there are none.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,10 @@ _SECOND_OPINION = 20_000
 
 @dataclass(kw_only=True, repr=False)
 class Simulation(EngineResult, Walked):
-    """The result of random walks. They never show that a property holds, so the best verdict is 'no violation found'."""
+    """The result of random walks.
+
+    They never show that a property holds, so the best verdict is 'no violation found'.
+    """
 
     engine: str
     seed: int
@@ -68,7 +74,10 @@ class Simulation(EngineResult, Walked):
 
     @property
     def never_taken(self) -> tuple[str, ...]:
-        """The actions of which no walk took a step. One that never changes the state, such as a read, counts if it ran."""
+        """The actions of which no walk took a step.
+
+        One that never changes the state, such as a read, counts if it ran.
+        """
         only_read = {name for name, count in self.coverage.items() if count.enabled} - self.changing
         return tuple(
             name for name, steps in self.taken.items() if not steps and name not in only_read
@@ -121,10 +130,13 @@ def simulate(
     progress: Callable[[Progress], None] | None = None,
     uniform: bool = False,
 ) -> Simulation:
-    """Walk at random from the initial states, and check every property on every step. A seed gives the same walks in both engines.
+    """Walk at random from the initial states, and check every property on every step.
 
-    The walks prefer what is rare (`walk_guide.py`). With `uniform`, each possible action is as likely as any other.
-    Raises IonianError for arguments that do not fit the protocol, and SpecError if an expression of the spec has no value.
+    A seed gives the same walks in both engines.
+
+    The walks prefer what is rare (`walk_guide.py`). With `uniform`, each possible action is as
+    likely as any other. Raises IonianError for arguments that do not fit the protocol, and
+    SpecError if an expression of the spec has no value.
     """
     protocol = searchable(protocol)
     check_names("engine", (engine,), ENGINES)
@@ -147,7 +159,8 @@ def simulate(
         if result.trace is None:
             raise
         result.warnings.append(
-            f"the audit finds that {error.finding}. The interpreter has answered instead; please report this as a bug."
+            f"the audit finds that {error.finding}. The interpreter has answered instead; "
+            "please report this as a bug."
         )
         return result
 

@@ -1,4 +1,6 @@
-"""The reachable states as a networkx graph, for analysis in Python. networkx also draws it, and writes it for other programs."""
+"""The reachable states as a networkx graph, for analysis in Python. networkx also draws it, and
+writes it for other programs.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +24,9 @@ def state_graph(
 ) -> Graph:
     """All reachable states, numbered in breadth-first order, and all steps between them.
 
-    A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`. Raises IonianError if there are more than
-    `limit` states. `progress` is called with the number of states so far.
+    A node has `state`, `depth` and `initial`. An edge has `action` (its name), `step` and `label`.
+    Raises IonianError if there are more than `limit` states. `progress` is called with the number
+    of states so far.
     """
     protocol = searchable(protocol)
     import networkx as nx  # noqa: PLC0415  # slow to import, and no check needs it
@@ -35,7 +38,8 @@ def state_graph(
         if state not in numbers:
             if len(numbers) >= limit:
                 raise IonianError(
-                    f"{protocol!r} has more than {limit:,} states, too many for this graph; choose a smaller scope"
+                    f"{protocol!r} has more than {limit:,} states, too many for this graph; "
+                    "choose a smaller scope"
                 )
             numbers[state] = len(numbers)
             graph.add_node(numbers[state], state=state, depth=depth, initial=depth == 0)

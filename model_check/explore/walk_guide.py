@@ -114,7 +114,10 @@ def planned(guide: Guide, steps: int) -> int:
 
 
 def note_actions(guide: Guide, moving: Sequence[int], way: Sequence[int], length: int) -> None:
-    """`note_value` for the last aspect. `moving` counts each action's steps that change the state."""
+    """`note_value` for the last aspect.
+
+    `moving` counts each action's steps that change the state.
+    """
     mark = 1
     for action in range(guide[_ACTIONS]):
         mark = (mark + min(1, moving[action])) * _ROOT % _PRIME
@@ -131,7 +134,10 @@ def _slot(guide: Guide, aspect: int, mark: int) -> int:
 
 
 def wear(guide: Guide, number: int, mark: int) -> int:
-    """The logarithm of the visits to a situation. The wear of a state is the sum for its variables."""
+    """The logarithm of the visits to a situation.
+
+    The wear of a state is the sum for its variables.
+    """
     situation = guide[_slot(guide, _aspect(guide, number), mark)]
     bits = 0
     while situation != 0 and guide[situation + _VISITS] >> bits > 0:

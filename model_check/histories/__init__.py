@@ -1,14 +1,17 @@
-"""Checks whether recorded histories of clients are linearizable: `linearize`. This folder knows nothing of specs.
+"""Checks whether recorded histories of clients are linearizable: `linearize`.
 
-A history records the requests of clients, their times and the responses. `formats.py` reads the formats, described in
-`docs/histories.md`. `models.py` has the objects that clients use: a register and a key-value store. Keys are independent
-objects, and a history is linearizable if and only if its part for each key is (Herlihy and Wing, 1990, theorem 1). So each key
-is checked alone.
+This folder knows nothing of specs.
 
-The search (`search.py`) is Wing and Gong's, with memoization (Lowe, 2017), and with six reductions that never lose the last
-linearization. Its module and `needs.py` say why. A linearization that it finds is checked once more without the search. If
-there is none, `explain.py` finds the shortest prefix of the history that has none, and the response that does not fit. If the
-time limit ends the search, the verdict is UNDECIDED.
+A history records the requests of clients, their times and the responses. `formats.py` reads the
+formats, described in `docs/histories.md`. `models.py` has the objects that clients use: a register
+and a key-value store. Keys are independent objects, and a history is linearizable if and only if
+its part for each key is (Herlihy and Wing, 1990, theorem 1). So each key is checked alone.
+
+The search (`search.py`) is Wing and Gong's, with memoization (Lowe, 2017), and with six reductions
+that never lose the last linearization. Its module and `needs.py` say why. A linearization that it
+finds is checked once more without the search. If there is none, `explain.py` finds the shortest
+prefix of the history that has none, and the response that does not fit. If the time limit ends the
+search, the verdict is UNDECIDED.
 
 Also in this folder:
 
@@ -19,7 +22,8 @@ Also in this folder:
 - `checker.py`: checks key by key, within a time limit.
 - `timeouts.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.
-- `edn.py`, `jepsen_files.py`, `jepsen.py`: Jepsen's notation, the events in its files, and the operations that they form.
+- `edn.py`, `jepsen_files.py`, `jepsen.py`: Jepsen's notation, the events in its files, and the
+  operations that they form.
 """
 
 from model_check.histories.checker import Result, check_history

@@ -1,4 +1,7 @@
-"""Checks whether a history is linearizable: key by key, within a time limit. Each linearization found is confirmed without the search."""
+"""Checks whether a history is linearizable: key by key, within a time limit.
+
+Each linearization found is confirmed without the search.
+"""
 
 from __future__ import annotations
 
@@ -64,9 +67,11 @@ class Result(Judged):
 
     Attributes:
         seconds: The duration of the search.
-        violation: The first response that does not fit, for the first key that is not linearizable; None if unknown.
+        violation: The first response that does not fit, for the first key that is not linearizable;
+            None if unknown.
         stopped: Why the verdict is undecided, or why `violation` is unknown.
-        first_values: The values that keys had before the history began, as far as it was unknown and an operation shows it.
+        first_values: The values that keys had before the history began, as far as it was unknown
+            and an operation shows it.
         objection: The caveat that makes a history without a violation undecided.
         caveats: All that the verdict assumes or leaves out.
         refutation: What is needed to locate the violation.
@@ -116,8 +121,8 @@ def check_history(
 ) -> Result:
     """Check a history, and locate its violation. `timeout` seconds or Ctrl-C end both.
 
-    With `existing_data`, each key may have had any value before the history began. Otherwise it had the first value of the model.
-    With None, the format decides, as in `ionian linearize`.
+    With `existing_data`, each key may have had any value before the history began. Otherwise it had
+    the first value of the model. With None, the format decides, as in `ionian linearize`.
     """
     result = decide_history(history, model, timeout, existing_data=existing_data)
     if result.refutation is not None:
@@ -134,7 +139,8 @@ def decide_history(
 ) -> Result:
     """The verdict alone, as `check_history` gives it. `located` adds the violation.
 
-    Keys with few operations come first, so that their violations are found before the time is spent on other keys.
+    Keys with few operations come first, so that their violations are found before the time is spent
+    on other keys.
     """
     started = time.monotonic()
     deadline = math.inf if timeout is None else started + timeout
@@ -221,13 +227,17 @@ def _by_key(operations: Sequence[Operation]) -> dict[str | None, list[Operation]
 
 
 def final_state(order: Sequence[Operation], model: Model) -> Value:
-    """The value after the operations in this order. Raises CheckerError if the model rejects one of them."""
+    """The value after the operations in this order.
+
+    Raises CheckerError if the model rejects one of them.
+    """
     state = model.initial
     for operation in order:
         after = model.apply(state, operation)
         if after is REFUSED:
             raise CheckerError(
-                f"the checker placed {operation} ({operation.place}) although {model.refusal(state, operation)}; please report this history"
+                f"the checker placed {operation} ({operation.place}) although "
+                f"{model.refusal(state, operation)}; please report this history"
             )
         state = after
     return state
@@ -249,5 +259,6 @@ def confirm(order: Sequence[Operation], operations: Sequence[Operation], model: 
             left_out.append(operation)
     if left_out or len(placed) < len(order) or any(o.outcome == "fail" for o in order):
         raise CheckerError(
-            "the checker found an order that leaves out, repeats or misplaces an operation; please report this history"
+            "the checker found an order that leaves out, repeats or misplaces an operation; "
+            "please report this history"
         )

@@ -15,7 +15,8 @@ Edn: TypeAlias = "bool | int | str | Keyword | Other | list[Edn] | dict[str, Edn
 _SPACE = re.compile(r"(?:[\s,\ufeff]+|;[^\n]*)*+")
 _TOKEN = re.compile(
     _SPACE.pattern
-    + r"""(?:(?P<string>\#?"(?:[^"\\]+|\\.)*+")|(?P<open>\#?\{|[\[(])|(?P<close>[}\])])|(?P<discard>\#_)"""
+    + r"""(?:(?P<string>\#?"(?:[^"\\]+|\\.)*+")"""
+    + r"""|(?P<open>\#?\{|[\[(])|(?P<close>[}\])])|(?P<discard>\#_)"""
     + r"""|(?P<word>(?:\\.|[^\s,;"{}\[\]()])[^\s,;"{}\[\]()]*))""",
     re.DOTALL,
 )

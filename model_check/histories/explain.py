@@ -1,4 +1,6 @@
-"""Finds the first response that makes a history non-linearizable, and the orders in which its operation cannot be placed."""
+"""Finds the first response that makes a history non-linearizable, and the orders in which its
+operation cannot be placed.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +24,9 @@ _MANY_UNKNOWN = 25
 class NonLinearizable:
     """The history is linearizable up to the response of `operation`, and not with it.
 
-    Each of `orders` places all operations with earlier responses. It may also place some that were pending then; their outcome is unknown
-    there. There may be more such orders. They begin with the first value of `model`.
+    Each of `orders` places all operations with earlier responses. It may also place some that were
+    pending then; their outcome is unknown there. There may be more such orders. They begin with the
+    first value of `model`.
     """
 
     model: Model
@@ -42,7 +45,8 @@ def explain(
         sorted((o for o in operations if o.outcome == "ok"), key=lambda o: o.invoked),
         key=lambda o: o.end,
     )
-    # Every prefix of a linearizable history is linearizable. The search looks ahead, so it may give up early, but never late.
+    # Every prefix of a linearizable history is linearizable. The search looks ahead, so it may give
+    # up early, but never late.
     good, bad, stride = stuck.returns, len(returns), 1
     while bad - good > 1:
         if time.monotonic() > deadline:  # a short search never looks at the clock
@@ -77,7 +81,10 @@ def gets_as_far(
 
 
 def _prefix(operations: Sequence[Operation], returns: Sequence[Operation]) -> list[Operation]:
-    """The history up to the last response in `returns`. Other operations invoked by then have an unknown outcome."""
+    """The history up to the last response in `returns`.
+
+    Other operations invoked by then have an unknown outcome.
+    """
     if not returns:
         return []
     finished = {id(operation) for operation in returns}

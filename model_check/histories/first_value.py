@@ -1,9 +1,10 @@
 """The value of a key before its history began, if the history does not record it.
 
-A history of a running system begins with data that were written before. The first value of a key is then unknown, but it is one value: the
-same for all operations until the first update. So the operations on a key are linearizable if they are for one of the possible first
-values. Only the values that some operation can have observed need a search of their own (`Model.first_values`). All others are alike,
-and one value that occurs nowhere in the history stands for them.
+A history of a running system begins with data that were written before. The first value of a key is
+then unknown, but it is one value: the same for all operations until the first update. So the
+operations on a key are linearizable if they are for one of the possible first values. Only the
+values that some operation can have observed need a search of their own (`Model.first_values`). All
+others are alike, and one value that occurs nowhere in the history stands for them.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ from model_check.histories.history import Operation, Value, shown
 from model_check.histories.models import Model
 
 UNOBSERVED = "(first value)"
-"""Stands for a first value that no operation observes. In a history with this text, it gets more parentheses."""
+"""Stands for a first value that no operation observes. In a history with this text, it gets more
+parentheses.
+"""
 
 
 @dataclass(frozen=True)
@@ -50,7 +53,8 @@ class FirstValue:
 def possible_models(operations: Sequence[Operation], model: Model) -> list[Model]:
     """The model with each first value that may matter.
 
-    Values that no operation creates come first, because the history needs them. Then comes the value that no operation observes.
+    Values that no operation creates come first, because the history needs them. Then comes the
+    value that no operation observes.
     """
     found = model.first_values(operations)
     sources = model.sources(operations)

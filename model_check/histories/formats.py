@@ -1,6 +1,7 @@
 """Decodes recorded histories: those of Jepsen, and Ionian's own NDJSON.
 
-`docs/histories.md` describes the formats. For any file, a decoder returns a history of the model or raises InputError with file and line.
+`docs/histories.md` describes the formats. For any file, a decoder returns a history of the model or
+raises InputError with file and line.
 """
 
 from __future__ import annotations
@@ -34,10 +35,13 @@ Lines = Iterable[tuple[int, str]]
 def read_history(
     path: Path, format_name: str | None, model: Model, *, key_field: str | None = None
 ) -> History:
-    """Read the history in a file, or on standard input if the path is `-`. Without a format name, the contents decide.
+    """Read the history in a file, or on standard input if the path is `-`.
+
+    Without a format name, the contents decide.
 
     `key_field` names the field with the keys, if that is not `key`; "none" says that there is none.
-    Raises InputError if the file is unreadable or malformed, or if an operation does not belong to the model.
+    Raises InputError if the file is unreadable or malformed, or if an operation does not belong to
+    the model.
     """
     operations, faults = [], []
     with at_its_place(path) as name, readable(path) as file:

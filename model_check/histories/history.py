@@ -19,11 +19,12 @@ Outcome: TypeAlias = Literal["ok", "fail", "unknown"]
 class Operation:
     """One operation of one client.
 
-    `invoked` and `returned` are times of one clock, or any numbers that order the events in the same way. Events with equal times count as
-    concurrent. `returned` is None if the client never learned the outcome. Line numbers start from 1.
+    `invoked` and `returned` are times of one clock, or any numbers that order the events in the
+    same way. Events with equal times count as concurrent. `returned` is None if the client never
+    learned the outcome. Line numbers start from 1.
 
-    Outcomes: `ok` took effect between its two events and returned `result`. `fail` did not happen and never will.
-    `unknown` may take effect at any time after its invocation, or never.
+    Outcomes: `ok` took effect between its two events and returned `result`. `fail` did not happen
+    and never will. `unknown` may take effect at any time after its invocation, or never.
     """
 
     client: str
@@ -61,7 +62,10 @@ class Operation:
 
 @dataclass(frozen=True)
 class Fault:
-    """A fault, such as a crash, on the clock of the operations. `until` is None if it never ends. Pages show faults; the check ignores them."""
+    """A fault, such as a crash, on the clock of the operations.
+
+    `until` is None if it never ends. Pages show faults; the check ignores them.
+    """
 
     text: str
     at: float

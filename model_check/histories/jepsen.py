@@ -136,7 +136,8 @@ def _completed(invoked: Event, operation: Operation, event: Event, time: int) ->
         elif event.value != invoked.value and event.function not in _OF_A_MUTEX:
             raise BadLine(
                 event.line,
-                f"{event.function} completes with a value other than that of its invocation {there}",
+                f"{event.function} completes with a value other than that of its "
+                f"invocation {there}",
             )
         elif operation.function == "cas":
             result = True

@@ -28,7 +28,8 @@ _LOGGED = re.compile(
     re.ASCII,
 )
 _LOGGED_REMAINS = re.compile(
-    rf"(?:^|{_LOGGER})\d+\s+:|{_LOGGER}\d+$|(?<!:type ){_TYPE}\s+:(?:read|write|cas|get|put|append)\b"
+    rf"(?:^|{_LOGGER})\d+\s+:|{_LOGGER}\d+$|(?<!:type "
+    rf"){_TYPE}\s+:(?:read|write|cas|get|put|append)\b"
     r"|\t:(?:read|write|cas|get|put|append)\t"
 )
 _BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s(?=\d+\s+:))\d+(?:\s+:[\w-]*){{0,2}}$")
@@ -60,7 +61,9 @@ class Event:
 
 
 def logged_events(file: InputFile) -> Iterator[Event]:
-    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix, and perhaps an error at the end."""
+    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix, and perhaps an error at
+    the end.
+    """
     has_any = False
     for line, text in file:
         text = _COLOUR.sub("", text)

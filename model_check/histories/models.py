@@ -1,7 +1,9 @@
-"""The sequential objects with which a history is compared: a register with compare-and-set, and a key-value store.
+"""The sequential objects with which a history is compared: a register with compare-and-set, and a
+key-value store.
 
-A model is a deterministic automaton for one key. Keys are independent objects, and a history is linearizable if and only if its
-part for each object is (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990, theorem 1).
+A model is a deterministic automaton for one key. Keys are independent objects, and a history is
+linearizable if and only if its part for each object is (Herlihy and Wing, *Linearizability: A
+Correctness Condition for Concurrent Objects*, 1990, theorem 1).
 """
 
 from __future__ import annotations
@@ -64,10 +66,14 @@ class Model(ABC):
 
     @abstractmethod
     def apply(self, state: Value, operation: Operation) -> Next:
-        """The value after an operation, or REFUSED if the operation cannot have returned its result. An unknown result fits any value."""
+        """The value after an operation, or REFUSED if the operation cannot have returned its
+        result. An unknown result fits any value.
+        """
 
     def only_observes(self, operation: Operation) -> bool:
-        """Whether a finished operation leaves the value unchanged in every state that fits its result."""
+        """Whether a finished operation leaves the value unchanged in every state that fits its
+        result.
+        """
         return operation.function == self.read
 
     def overwrites(self, operation: Operation) -> bool:
@@ -76,17 +82,23 @@ class Model(ABC):
 
     @abstractmethod
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A test for values: can some operation distinguish this value, or a value that it creates from it, from others?
+        """A test for values: can some operation distinguish this value, or a value that it creates
+        from it, from others?
 
-        The search treats all other values as one state, because every operation rejects, overwrites and keeps them alike.
+        The search treats all other values as one state, because every operation rejects, overwrites
+        and keeps them alike.
         """
 
     @abstractmethod
     def required(self, operation: Operation) -> tuple[Value, ...]:
-        """The value that must be present for a finished operation to return its result, if there is only one."""
+        """The value that must be present for a finished operation to return its result, if there is
+        only one.
+        """
 
     def rules_out(self, operation: Operation) -> bool:
-        """Whether a finished operation fits several values but not all, so that it only shows which value was absent."""
+        """Whether a finished operation fits several values but not all, so that it only shows which
+        value was absent.
+        """
         return False
 
     @abstractmethod
@@ -95,17 +107,27 @@ class Model(ABC):
 
     @abstractmethod
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """All values that a key may have had before its operations, if one of them can have observed that value."""
+        """All values that a key may have had before its operations, if one of them can have
+        observed that value.
+        """
 
     def fault(self, operation: Operation) -> str | None:
-        """What is wrong with an operation that does not belong to this model; None if nothing is."""
+        """What is wrong with an operation that does not belong to this model; None if
+        nothing is.
+        """
         arity = self.functions.get(operation.function)
         if arity is None:
             instead = self.other_names.get(operation.function.lower())
             hint = f". Record it as {instead} (docs/histories.md)" if instead else ""
-            return f"unknown operation {shown(operation.function)}; the {self.name} model has {', '.join(self.functions)}{hint}"
+            return (
+                f"unknown operation {shown(operation.function)}; "
+                f"the {self.name} model has {', '.join(self.functions)}{hint}"
+            )
         if len(operation.arguments) != arity:
-            return f"{operation.function} takes {arity} argument{'' if arity == 1 else 's'}; got {len(operation.arguments)}"
+            return (
+                f"{operation.function} takes {arity} argument{'' if arity == 1 else 's'}; "
+                f"got {len(operation.arguments)}"
+            )
         values = (
             *operation.arguments,
             *(
@@ -128,7 +150,10 @@ class Model(ABC):
 
 
 class Register(Model):
-    """read() -> v, write(v), and cas(expected, new) -> whether the value was as expected. Without data, the value is null."""
+    """read() -> v, write(v), and cas(expected, new) -> whether the value was as expected.
+
+    Without data, the value is null.
+    """
 
     name, title, read, write = "register", "register", "read", "write"
     initial: Value = None
@@ -154,7 +179,9 @@ class Register(Model):
         return new if state == expected else state
 
     def only_observes(self, operation: Operation) -> bool:
-        """True for a read, for a cas that did not swap, and for a cas that swapped a value for itself."""
+        """True for a read, for a cas that did not swap, and for a cas that swapped a value for
+        itself.
+        """
         if operation.function == "cas":
             return operation.result is False or operation.arguments[0] == operation.arguments[1]
         return operation.function == "read"
@@ -197,7 +224,8 @@ class Register(Model):
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
         """The values that the first operations read or expected.
 
-        The operation that observes the first value comes before all others, except for a cas that did not swap.
+        The operation that observes the first value comes before all others, except for a cas that
+        did not swap.
         """
         happened = [o for o in operations if o.outcome != "fail"]
         first_return = min((o.end for o in happened if not self.rules_out(o)), default=math.inf)
@@ -219,12 +247,18 @@ class Register(Model):
         """For a cas, the reason names the expected value."""
         if operation.function == "cas":
             swapped = "swapped" if operation.result else "did not swap"
-            return f"it expected {shown(operation.arguments[0])} and {swapped}, but the value was {shown(state)}"
+            return (
+                f"it expected {shown(operation.arguments[0])} and {swapped}, but the value was "
+                f"{shown(state)}"
+            )
         return super().refusal(state, operation)
 
 
 class KeyValue(Model):
-    """get() -> text, put(text) and append(text) for each key. A key that was never written holds the empty text."""
+    """get() -> text, put(text) and append(text) for each key.
+
+    A key that was never written holds the empty text.
+    """
 
     name, title, read, write = "kv", "key-value store", "get", "put"
     initial: Value = ""
@@ -247,7 +281,9 @@ class KeyValue(Model):
         return text if operation.function == "put" else f"{state}{text}"
 
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A text can be observed, directly or after appends, if a result of some get begins with it."""
+        """A text can be observed, directly or after appends, if a result of some get begins with
+        it.
+        """
         seen = sorted(
             {str(operation.result) for operation in operations if operation.function == "get"}
         )
@@ -289,7 +325,8 @@ class KeyValue(Model):
         return sources_of
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """The beginnings of the texts that the first gets returned: the rest was appended before them.
+        """The beginnings of the texts that the first gets returned: the rest was appended before
+        them.
 
         The get that observes the first value comes before all others, and before all puts.
         """

@@ -1,16 +1,21 @@
-"""Finds updates that finished operations still need: the only one that can create an observed value.
+"""Finds updates that finished operations still need: the only one that can create an observed
+value.
 
-If clients write distinct values, an observed value has one source. This is an update that exists once, and that creates the value from any
-predecessor or from one only. The same may hold for this predecessor, and so on: a *chain* of sources. Until the operation
-that observed the value is placed, two rules hold:
+If clients write distinct values, an observed value has one source. This is an update that exists
+once, and that creates the value from any predecessor or from one only. The same may hold for this
+predecessor, and so on: a *chain* of sources. Until the operation that observed the value is placed,
+two rules hold:
 
 - No update of the chain may be placed where it creates another value.
-- Once the chain has begun, the search may not leave it, because its first update does not come back.
+- Once the chain has begun, the search may not leave it, because its first update does not come
+  back.
 
-(Gibbons and Korach, *Testing Shared Memories*, 1997, decide histories of such a register in polynomial time. This module only prunes.)
-If values are written twice, chains are short or empty, and nothing is pruned.
+(Gibbons and Korach, *Testing Shared Memories*, 1997, decide histories of such a register in
+polynomial time. This module only prunes.) If values are written twice, chains are short or empty,
+and nothing is pruned.
 
-An update is *idle* if it creates no needed value. If it needs no value itself, it can be placed anywhere in its time.
+An update is *idle* if it creates no needed value. If it needs no value itself, it can be placed
+anywhere in its time.
 """
 
 from __future__ import annotations
@@ -39,7 +44,9 @@ class Needs:
     def __init__(
         self, operations: Sequence[Operation], numbers: Sequence[int], model: Model
     ) -> None:
-        """`numbers` are the numbers of the operations, in the order in which they become possible."""
+        """`numbers` are the numbers of the operations, in the order in which they
+        become possible.
+        """
         self.home: dict[Update, Value] = {}
         self.last: dict[Update, int] = {}
         self.first: dict[Value, Update] = {}
@@ -70,7 +77,10 @@ class Needs:
         in_chain: set[Update],
         model: Model,
     ) -> None:
-        """Follow single sources from each value without one, towards the values created from it. Then record backwards what is needed."""
+        """Follow single sources from each value without one, towards the values created from it.
+
+        Then record backwards what is needed.
+        """
         single = {
             value: found[0]
             for value, found in sources.items()

@@ -1,24 +1,28 @@
 """Searches for a linearization of one key's operations: Wing and Gong's algorithm with memoization.
 
-An operation may come next if no unplaced operation returned before it was invoked. The search places operations one after the other,
-depth-first, and backtracks (Wing and Gong, *Testing and Verifying Concurrent Objects*, 1993). A configuration is the set of placed
-operations with the state after them. Each configuration is explored once (Lowe, *Testing for Linearizability*, 2017).
+An operation may come next if no unplaced operation returned before it was invoked. The search
+places operations one after the other, depth-first, and backtracks (Wing and Gong, *Testing and
+Verifying Concurrent Objects*, 1993). A configuration is the set of placed operations with the state
+after them. Each configuration is explored once (Lowe, *Testing for Linearizability*, 2017).
 
 Six reductions go beyond these papers. Each keeps at least one linearization if there is any:
 
-- *Operations that only observe are placed as soon as the state fits*, without a choice. In a linearization, they can be moved there from
-  a later place without changing anything for the others. (A write of the present value cannot be moved: at its later place, it may change
-  the value.)
+- *Operations that only observe are placed as soon as the state fits*, without a choice. In a
+  linearization, they can be moved there from a later place without changing anything for the
+  others. (A write of the present value cannot be moved: at its later place, it may change the
+  value.)
 - *Values that no operation can observe are one state* (`Model.observed`).
-- *Unknown operations need never be placed.* Suppose that two configurations are equal, except that the second has placed more unknown
-  operations. Then every linearization from the second also exists from the first. An unknown operation is not placed if it changes nothing,
-  nor just before an operation that has the same effect without it.
+- *Unknown operations need never be placed.* Suppose that two configurations are equal, except that
+  the second has placed more unknown operations. Then every linearization from the second also
+  exists from the first. An unknown operation is not placed if it changes nothing, nor just before
+  an operation that has the same effect without it.
 - *Among equal unknown operations, the one invoked first goes first.*
 - *An operation is not placed if it makes a needed value impossible* (`needs.py`).
-- *Idle operations come together, just before an operation that overwrites them.* They create no needed value, and nothing observes their
-  value before it is overwritten. So an idle operation can be moved to just before any overwriting operation, or next to another idle one
-  that is placed in its time. The only remaining choice is when to leave a value that may still be needed. This reduction is not used if a
-  cas shows which value was absent, because it would not be sound then.
+- *Idle operations come together, just before an operation that overwrites them.* They create no
+  needed value, and nothing observes their value before it is overwritten. So an idle operation can
+  be moved to just before any overwriting operation, or next to another idle one that is placed in
+  its time. The only remaining choice is when to leave a value that may still be needed. This
+  reduction is not used if a cas shows which value was absent, because it would not be sound then.
 """
 
 from __future__ import annotations
@@ -47,7 +51,10 @@ class OutOfSteps(Exception):
 
 
 class _Option(NamedTuple):
-    """An operation that may come next. The most urgent one, which returned first, compares least."""
+    """An operation that may come next.
+
+    The most urgent one, which returned first, compares least.
+    """
 
     urgency: int
     operation: int
@@ -56,7 +63,9 @@ class _Option(NamedTuple):
 
 @dataclass(slots=True)
 class _Frame:
-    """A configuration on the path to the present one: its state, the operation placed there, and the remaining options."""
+    """A configuration on the path to the present one: its state, the operation placed there, and
+    the remaining options.
+    """
 
     low: int
     window: int
@@ -68,10 +77,11 @@ class _Frame:
 
 @dataclass(frozen=True)
 class Stuck:
-    """How far the search got: the first `returns` operations to return were placed, and never one more.
+    """How far the search got: the first `returns` operations to return were placed, and never one
+    more.
 
-    Each of `orders` places all of these, and perhaps some others. Then no operation can come next. The orders end in different states.
-    Only some of them are kept.
+    Each of `orders` places all of these, and perhaps some others. Then no operation can come next.
+    The orders end in different states. Only some of them are kept.
     """
 
     returns: int
@@ -81,15 +91,18 @@ class Stuck:
 class Search:
     """Searches for a linearization of operations on one object.
 
-    Operations are numbered by invocation. The set of placed operations is stored in two parts. `low` is the number of finished operations at
-    the beginning that are all placed. `window` has one bit for each later operation. So its size depends on the concurrency, not on the length of the
-    history.
+    Operations are numbered by invocation. The set of placed operations is stored in two parts.
+    `low` is the number of finished operations at the beginning that are all placed. `window` has
+    one bit for each later operation. So its size depends on the concurrency, not on the length of
+    the history.
     """
 
     def __init__(
         self, operations: Sequence[Operation], model: Model, *, ahead: bool = True
     ) -> None:
-        """`ahead=False` disables the reductions that look ahead in the history, so that the search ends no earlier than necessary."""
+        """`ahead=False` disables the reductions that look ahead in the history, so that the search
+        ends no earlier than necessary.
+        """
         happened = [
             o
             for o in operations
@@ -125,7 +138,9 @@ class Search:
         self._dead_ends: dict[int, list[int]] = {}
 
     def _prepare_states(self) -> None:
-        """Number the states, and give equal operations one kind, so that each step is computed once for each state and kind."""
+        """Number the states, and give equal operations one kind, so that each step is computed once
+        for each state and kind.
+        """
         kinds: dict[tuple[object, ...], int] = {}
         self._kind = [
             kinds.setdefault((o.function, o.arguments, o.outcome, o.result), len(kinds))
@@ -167,7 +182,8 @@ class Search:
     def run(self, deadline: float = math.inf, steps: float = math.inf) -> list[Operation] | Stuck:
         """A linearization. If there is none: how far the search got.
 
-        Raises Timeout after the deadline (time.monotonic()), and OutOfSteps after `steps` placed operations.
+        Raises Timeout after the deadline (time.monotonic()), and OutOfSteps after `steps` placed
+        operations.
         """
         stack: list[_Frame] = []
         low = window = unknowns = made = 0
@@ -217,13 +233,16 @@ class Search:
         return [self.operations[frame.placed] for frame in stack]
 
     def _state_without(self, stack: list[_Frame]) -> int | None:
-        """The state before the last placed operation if that one is unknown: it might as well not have happened."""
+        """The state before the last placed operation if that one is unknown: it might as well not
+        have happened.
+        """
         return stack[-1].state if stack and self._is_unknown[stack[-1].placed] else None
 
     def _options(self, state: int, without: int | None) -> list[_Option]:
         """The operations that may come next, the most urgent last. Only one if it only observes.
 
-        An operation is left out if it leads to the same state from `without`, the state before the last operation. It may come there instead.
+        An operation is left out if it leads to the same state from `without`, the state before the
+        last operation. It may come there instead.
         """
         first_return = self._returned[self._returns.next[self._end]]
         options: list[_Option] = []
@@ -259,7 +278,9 @@ class Search:
         return options
 
     def _is_fatal(self, option: _Option, state: int, low: int, window: int) -> bool:
-        """Whether an operation, placed now, makes a value impossible that a finished operation still needs."""
+        """Whether an operation, placed now, makes a value impossible that a finished operation
+        still needs.
+        """
         needs, operation = self._needs, option.operation
         update, before, after = (
             self._updates[operation],
@@ -287,7 +308,9 @@ class Search:
         return False
 
     def _note_dead_end(self, state: int, stack: list[_Frame]) -> None:
-        """Store the path to a configuration without a next operation, if no other path got further."""
+        """Store the path to a configuration without a next operation, if no other path
+        got further.
+        """
         reached = self._urgency[self._returns.next[self._end]]
         if reached > self._furthest:
             self._furthest = reached
@@ -306,7 +329,10 @@ class Search:
 
 
 class _Links:
-    """A doubly linked list of the numbers below `end`, which is its head. Numbers must be restored in reverse order of removal."""
+    """A doubly linked list of the numbers below `end`, which is its head.
+
+    Numbers must be restored in reverse order of removal.
+    """
 
     __slots__ = ("next", "previous")
 

@@ -2,50 +2,59 @@
 
 The IR of a protocol with lemmas (`proofs`) becomes first-order formulas for Z3.
 
-**Sorts** (`sorts.py`) are uninterpreted. Ordered ones have a total order with a least element. Of quorums only one thing is
-assumed: any two intersect. A protocol orders its sorts (`order`). A map whose values lie below its keys becomes a function, any
-other a relation (`values.py`). So functions lead downwards only, and most queries stay in a fragment in which Z3 must find an
-answer (Ge and de Moura, "Complete Instantiation for Quantified Formulas in Satisfiability Modulo Theories", 2009).
+**Sorts** (`sorts.py`) are uninterpreted. Ordered ones have a total order with a least element. Of
+quorums only one thing is assumed: any two intersect. A protocol orders its sorts (`order`). A map
+whose values lie below its keys becomes a function, any other a relation (`values.py`). So functions
+lead downwards only, and most queries stay in a fragment in which Z3 must find an answer (Ge and de
+Moura, "Complete Instantiation for Quantified Formulas in Satisfiability Modulo Theories", 2009).
 
-**Steps** (`steps.py`). An action is a few paths. Each new value is an expression over the state before the step, so nothing
-must be said about variables that do not change.
+**Steps** (`steps.py`). An action is a few paths. Each new value is an expression over the state
+before the step, so nothing must be said about variables that do not change.
 
-**Obligations** (`obligations.py`). There is one for each action and lemma, and one for the initial states and each lemma. On
-every path, these must contradict each other: the axioms, the path, lemmas before the step, and the negated lemma after it. A
-theorem is a property that follows from the lemmas in the same state, and from earlier theorems; it has one obligation. Only
-`unsat` discharges an obligation. `sat` counts only if all lemmas were assumed. It is then a counterexample to induction, and
-the proof is open, as it is after `unknown`. If a path writes nothing that a lemma reads, no solver is asked.
+**Obligations** (`obligations.py`). There is one for each action and lemma, and one for the initial
+states and each lemma. On every path, these must contradict each other: the axioms, the path, lemmas
+before the step, and the negated lemma after it. A theorem is a property that follows from the
+lemmas in the same state, and from earlier theorems; it has one obligation. Only `unsat` discharges
+an obligation. `sat` counts only if all lemmas were assumed. It is then a counterexample to
+induction, and the proof is open, as it is after `unknown`. If a path writes nothing that a lemma
+reads, no solver is asked.
 
-**Definedness** (`definedness.py`). In first-order logic every term has a value, even the entry past the end of a log. So one
-more obligation for each action, and one for properties and mappings, shows that every expression has a value wherever CPython
-would evaluate it.
+**Definedness** (`definedness.py`). In first-order logic every term has a value, even the entry past
+the end of a log. So one more obligation for each action, and one for properties and mappings, shows
+that every expression has a value wherever CPython would evaluate it.
 
-**Refinement** (`refinement.py`) is shown for each step, too: it is a stuttering step or a step of the abstract protocol.
+**Refinement** (`refinement.py`) is shown for each step, too: it is a stuttering step or a step of
+the abstract protocol.
 
-**Finite models** (`finite_models.py`). Z3 is worst at satisfiable queries with quantifiers: for a wrong lemma it often says
-`unknown`. Whatever is not proved at once is therefore also looked for in small clusters, with the circuits of `bounded`: two,
-then three elements of each sort, at last a single node. The search wants a step from a state in which all lemmas hold to one in
-which the lemma fails, or a step that no step of the abstract protocol matches. CPython takes that step again. A step of a small
-cluster is also a step of the unbounded encoding, so it answers the query.
+**Finite models** (`finite_models.py`). Z3 is worst at satisfiable queries with quantifiers: for a
+wrong lemma it often says `unknown`. Whatever is not proved at once is therefore also looked for in
+small clusters, with the circuits of `bounded`: two, then three elements of each sort, at last a
+single node. The search wants a step from a state in which all lemmas hold to one in which the lemma
+fails, or a step that no step of the abstract protocol matches. CPython takes that step again. A
+step of a small cluster is also a step of the unbounded encoding, so it answers the query.
 
-**Few lemmas** (`prover.py`). With few lemmas a query is quick; with all of them it often never ends. The prover first tries
-what served before, then the lemma alone, then the lemmas that share most symbols with the query, then all. If a change gives an
-action other paths, it tries what served any of the old ones.
+**Few lemmas** (`prover.py`). With few lemmas a query is quick; with all of them it often never
+ends. The prover first tries what served before, then the lemma alone, then the lemmas that share
+most symbols with the query, then all. If a change gives an action other paths, it tries what served
+any of the old ones.
 
-**Ledger** (`ledger.py`). The file beside a proof records the lemmas that discharged each obligation, the time, the solver and
-the seed. It only decides what is tried first. A wrong ledger costs time; it cannot prove anything. A subclass inherits it.
+**Ledger** (`ledger.py`). The file beside a proof records the lemmas that discharged each
+obligation, the time, the solver and the seed. It only decides what is tried first. A wrong ledger
+costs time; it cannot prove anything. A subclass inherits it.
 
-**Same answer every time.** A query has the same names whenever it is built, and a solver of its own. So the answer does not
-depend on earlier queries or on the number of processes. Time limits are counted in Z3's own steps, 4 million for a second, so
-the machine's load does not matter either. Only the search for finite models is limited by the clock. What it finds depends
-neither on the order of queries nor on the number of processes.
+**Same answer every time.** A query has the same names whenever it is built, and a solver of its
+own. So the answer does not depend on earlier queries or on the number of processes. Time limits are
+counted in Z3's own steps, 4 million for a second, so the machine's load does not matter either.
+Only the search for finite models is limited by the clock. What it finds depends neither on the
+order of queries nor on the number of processes.
 
 Also in this folder:
 
 - `proof.py`, `processes.py`: select the obligations, and run the provers.
 - `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
 - `extremes.py`: `min` and `max` of many values, and neighbours in a ring.
-- `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not know.
+- `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not
+  know.
 - `sort_order.py`: the order of sorts, if the protocol gives none.
 - `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
 - `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
@@ -53,6 +62,7 @@ Also in this folder:
 - `switched_off.py`: what a proof without such facts leaves out.
 - `houdini.py`: the former name of the first stage of `infer/`.
 - `graph.py`, `picture.py`: which lemma uses which.
-- `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and `prove --why`.
+- `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and
+  `prove --why`.
 - `wrong_steps.py`, `wrong_step_search.py`: the steps that go wrong without a lemma or a rule.
 """

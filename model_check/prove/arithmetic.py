@@ -39,7 +39,10 @@ def arithmetic_of(
 
 
 def _unused(name: str, taken: Collection[str]) -> str:
-    """The name, with a number if it is taken. Of two obligations with one name, only one would be proved."""
+    """The name, with a number if it is taken.
+
+    Of two obligations with one name, only one would be proved.
+    """
     numbered = (f"{name}#{number}" for number in itertools.count(2))
     return next(each for each in itertools.chain([name], numbered) if each not in taken)
 

@@ -41,7 +41,10 @@ class Comparisons:
         self.universe = universe
 
     def shapes(self, type_: Type) -> list[tuple[Shape, tuple[Type, ...]]]:
-        """The shapes of a set's elements, each with the types of its columns. An interned record is itself a column."""
+        """The shapes of a set's elements, each with the types of its columns.
+
+        An interned record is itself a column.
+        """
         return [((), (type_,))] if is_interned(type_) else list(shapes(type_))
 
     def _has(self, members: Members, element: Value, naming: Naming) -> z3.BoolRef:
@@ -55,7 +58,10 @@ class Comparisons:
     def _flatten(
         self, value: Value, shape: list[bool | int], naming: Naming
     ) -> tuple[z3.BoolRef, list[z3.ExprRef]]:
-        """The condition under which a value has a shape, and its columns there. Consumes `shape` from the front."""
+        """The condition under which a value has a shape, and its columns there.
+
+        Consumes `shape` from the front.
+        """
         match value:
             case Scalar(type=BoolType(), term=term):
                 return (term if shape.pop(0) else fold_not(term)), []

@@ -92,7 +92,8 @@ class _Diagram:
         sets = [part for _, type_ in fact.parameters for part in _sets_in(type_)]
         if len(set(sets)) != 1 or not is_plain_set(sets[0]) or len(sets) > _MOST_SETS:
             raise fact.place.error(
-                f"`{fact.name}` cannot be proved by counting; its parameters must be configurations "
+                f"`{fact.name}` cannot be proved by counting; "
+                "its parameters must be configurations "
                 f"and sets of one sort, with 1 to {_MOST_SETS} sets in all"
             )
         self.set_type = sets[0]

@@ -1,9 +1,11 @@
 """Definedness: in every state that satisfies the lemmas, each evaluated expression has a value.
 
-In first-order logic, every term has a value: the entry beyond the end of a log is some entry. A proof must not rest on such entries. So the
-prover shows that five kinds of expressions have a value: reads of a log, values of an `Option`, `x - 1`, `min` or `max` of many values, and parts of a
-sequence. It assumes the conditions under which CPython evaluates them. CPython ends `all`, `any` and `first` at the element that decides. The prover
-checks every element, which is more than necessary.
+In first-order logic, every term has a value: the entry beyond the end of a log is some entry. A
+proof must not rest on such entries. So the prover shows that five kinds of expressions have a
+value: reads of a log, values of an `Option`, `x - 1`, `min` or `max` of many values, and parts of a
+sequence. It assumes the conditions under which CPython evaluates them. CPython ends `all`, `any`
+and `first` at the element that decides. The prover checks every element, which is more than
+necessary.
 """
 
 from __future__ import annotations
@@ -34,7 +36,10 @@ class Definedness:
         self.formulas, self.universe = formulas, formulas.universe
 
     def undefined(self, expr: ir.Expr, frame: Frame, ground: Ground) -> z3.BoolRef:
-        """The claim that evaluation reaches a part without a value. Elements that the claim requires get a name."""
+        """The claim that evaluation reaches a part without a value.
+
+        Elements that the claim requires get a name.
+        """
         if not ir.may_lack_value(expr):
             return FALSE
         match expr:
@@ -90,7 +95,8 @@ class Definedness:
                     for part in ir.children(expr)
                     if isinstance(part, ir.Expr)
                 ]
-                # If a part passes the end of a sort, the step ends before it comes to the expression itself.
+                # If a part passes the end of a sort, the step ends before it comes to the
+                # expression itself.
                 reached = [
                     self.formulas.holds(stays(part), frame, True, ground)
                     for part in ir.children(expr)
@@ -100,7 +106,9 @@ class Definedness:
     def _in_turn(
         self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool
     ) -> z3.BoolRef:
-        """Operands in order: each is evaluated only if all before it were true (`going_on`), or all were false."""
+        """Operands in order: each is evaluated only if all before it were true (`going_on`), or all
+        were false.
+        """
         parts, before = [], list[z3.BoolRef]()
         for operand in operands:
             parts.append(fold_and([*before, self.undefined(operand, frame, ground)]))
@@ -166,7 +174,9 @@ class Definedness:
 
 
 class WatchedSteps(Steps):
-    """The paths through an action, with a claim for each statement on them: the statement evaluates an expression without a value."""
+    """The paths through an action, with a claim for each statement on them: the statement evaluates
+    an expression without a value.
+    """
 
     def __init__(self, formulas: Formulas) -> None:
         super().__init__(formulas)
@@ -188,7 +198,10 @@ class WatchedSteps(Steps):
         return super()._statement(statement, path)
 
     def claim(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
-        """The claim that a statement's own expressions have no value. For a loop, this includes its body."""
+        """The claim that a statement's own expressions have no value.
+
+        For a loop, this includes its body.
+        """
         undefined = self._definedness.undefined
         if isinstance(statement, ir.ForEach):
             binder = statement.binder

@@ -1,4 +1,6 @@
-"""The environment of formulas: the meaning of names in a state, known facts about constants, and names for terms."""
+"""The environment of formulas: the meaning of names in a state, known facts about constants, and
+names for terms.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,10 @@ State: TypeAlias = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
 
 @dataclass(frozen=True)
 class Later:
-    """An unevaluated expression. It is evaluated where its name is used, in the frame where it was written."""
+    """An unevaluated expression.
+
+    It is evaluated where its name is used, in the frame where it was written.
+    """
 
     expr: ir.Expr
     frame: Frame
@@ -35,7 +40,9 @@ class Lookup:
 
 @dataclass(frozen=True)
 class Frame:
-    """The meaning of names in an expression: local names, the state, and the state after the step."""
+    """The meaning of names in an expression: local names, the state, and the state after
+    the step.
+    """
 
     names: Mapping[str, Value | Later | Lookup]
     state: State
@@ -110,8 +117,8 @@ class Ground:
 class Naming:
     """Gives names to related values and to neighbours in an order.
 
-    The names are constants if the formula is ground. Otherwise they are variables bound around the atom.
-    Each has a `!`, so that no quantifier captures a variable of the spec.
+    The names are constants if the formula is ground. Otherwise they are variables bound around the
+    atom. Each has a `!`, so that no quantifier captures a variable of the spec.
     """
 
     def __init__(self, universe: Universe, ground: Ground | None) -> None:
@@ -151,7 +158,10 @@ class Naming:
         )
 
     def after(self, x: z3.ExprRef) -> z3.ExprRef:
-        """The next element of an ordered sort. For a greatest element it is x itself; see `sort_ends.py`."""
+        """The next element of an ordered sort.
+
+        For a greatest element it is x itself; see `sort_ends.py`.
+        """
         y = z3.Const("y!", x.sort())
         return self._name(
             "next",
@@ -178,14 +188,18 @@ class Naming:
         fits: Callable[[z3.ExprRef], z3.BoolRef],
         undefined: z3.BoolRef = FALSE,
     ) -> z3.ExprRef:
-        """The one element that fits. In every finite state there must be exactly one, unless it is `undefined`."""
+        """The one element that fits.
+
+        In every finite state there must be exactly one, unless it is `undefined`.
+        """
         probe = fits(z3.Const(f"probe_{sort.name()}", sort))
         return self._name("only", probe, sort, lambda t: self._unless(undefined, t, fits(t)))
 
     def _unless(self, undefined: z3.BoolRef, name: z3.ExprRef, fact: z3.BoolRef) -> z3.BoolRef:
         """The fact about a name whose expression may have no value.
 
-        Even then, a bound name must stand for one element. If it stood for all, an atom and its negation could both be false.
+        Even then, a bound name must stand for one element. If it stood for all, an atom and its
+        negation could both be false.
         """
         if self.ground is not None:
             return fold_or([undefined, fact])
@@ -197,7 +211,10 @@ class Naming:
         return bool(self._variables)
 
     def close(self, formula: z3.BoolRef) -> z3.BoolRef:
-        """Bind the names around an asserted atom. The atom must then hold for all elements that fit the names."""
+        """Bind the names around an asserted atom.
+
+        The atom must then hold for all elements that fit the names.
+        """
         if not self._variables:
             return formula
         return forall(

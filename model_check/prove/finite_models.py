@@ -1,8 +1,9 @@
-"""Searches small clusters for a counterexample to an open obligation: a step from a state that satisfies all lemmas to one that does not.
+"""Searches small clusters for a counterexample to an open obligation: a step from a state that
+satisfies all lemmas to one that does not.
 
-Z3 is weak at satisfiable queries with quantifiers, and often finds no answer. The finite encoding of the same action and lemmas, with two
-or three elements of each sort, answers within a second. A step found there is also a step of the unbounded encoding, because a scope only
-removes steps.
+Z3 is weak at satisfiable queries with quantifiers, and often finds no answer. The finite encoding
+of the same action and lemmas, with two or three elements of each sort, answers within a second. A
+step found there is also a step of the unbounded encoding, because a scope only removes steps.
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ from spec.language import Protocol, Scope, State, ir
 from spec.language.types import SortType
 
 _SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
-"""For each cluster, the number of elements: of each sort with quorums, of other unordered sorts, and of ordered sorts.
+"""For each cluster, the number of elements: of each sort with quorums, of other unordered sorts,
+and of ordered sorts.
 
 In the last cluster, one node is a quorum.
 """
@@ -48,7 +50,10 @@ def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
 
 
 def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict[str, int]:
-    """The sizes with each constant, and with room for each element that the spec names. A witness may use both."""
+    """The sizes with each constant, and with room for each element that the spec names.
+
+    A witness may use both.
+    """
     found = {name: 1 for name, _ in protocol.ir.constants} | sizes
     options = {sort: name for name, sort in protocol.sort_names().items()}
     for element in protocol.ir.named_elements:
@@ -63,13 +68,19 @@ def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict
 
 @dataclass(frozen=True)
 class SmallStep:
-    """A counterexample to induction in a small cluster, as plain data. Classes from a user's file cannot be sent between processes."""
+    """A counterexample to induction in a small cluster, as plain data.
+
+    Classes from a user's file cannot be sent between processes.
+    """
 
     sizes: dict[str, int]
     found: dict[str, Any]
 
     def counterexample(self, protocol: type[Protocol], without: frozenset[str]) -> Counterexample:
-        """The counterexample in the protocol's terms. It ends with the reason why the goal is false."""
+        """The counterexample in the protocol's terms.
+
+        It ends with the reason why the goal is false.
+        """
         cluster = protocol(Scope(**self.sizes), without=tuple(without))
         states = tuple(itf.decode_state(cluster, state) for state in self.found["states"])
         steps = tuple(itf.decode_step(cluster, step) for step in self.found["steps"])
@@ -96,7 +107,10 @@ class SmallClusters:
         self._steps: dict[int, _Steps] = {}
 
     def find(self, obligation: Obligation, seconds: float) -> SmallStep | None:
-        """Find a step that violates the lemma, or that is not a step of the abstract protocol. None if there is none, or if the time is up."""
+        """Find a step that violates the lemma, or that is not a step of the abstract protocol.
+
+        None if there is none, or if the time is up.
+        """
         ends = time.monotonic() + seconds
         for number, sizes in enumerate(sizes_of_clusters(self.protocol)):
             cluster = self.protocol(Scope(**sizes), without=tuple(self.without))
@@ -131,7 +145,8 @@ class _Steps:
     def __init__(self, cluster: Protocol) -> None:
         properties = cluster.ir.safety_properties
         self.unrolling = InductionSteps(cluster, 1, properties, SLOTS)
-        # Build all goals at once. The numbers of the gates, and so the counterexample, must not depend on the order of queries.
+        # Build all goals at once. The numbers of the gates, and so the counterexample, must not
+        # depend on the order of queries.
         self.failing = {p.name: self.unrolling.failing(p) for p in properties}
         self.failing[DEFINED] = self.unrolling.meets_no_value([p for p in properties if p.on_step])
         for mapping in cluster.ir.refinements:
@@ -174,7 +189,9 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
 
 
 def _initial(cluster: Protocol, name: str) -> Counterexample | None:
-    """Find an initial state that violates a lemma, or whose image is not an initial state of the abstract protocol."""
+    """Find an initial state that violates a lemma, or whose image is not an initial state of the
+    abstract protocol.
+    """
     goal = next((p for p in cluster.ir.properties if p.name == name), None)
     with guarded(cluster, "init", None):
         states = cluster.initial_states()
@@ -192,12 +209,16 @@ def _initial(cluster: Protocol, name: str) -> Counterexample | None:
 
 
 def _images(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[State, ...]:
-    """The abstract states of a refinement mapping; empty if `name` is not one. Raises EngineError if the mapping allows the step."""
+    """The abstract states of a refinement mapping; empty if `name` is not one.
+
+    Raises EngineError if the mapping allows the step.
+    """
     if name not in {mapping.name for mapping in cluster.ir.refinements}:
         return ()
     mapping = RefinementMapping(cluster, name)
     if len(states) == 2 and mapping.allows(*states):
         raise EngineError(
-            f"internal error: CPython finds the step of a counterexample to `{name}` allowed; please report it"
+            f"internal error: CPython finds the step of a counterexample to `{name}` allowed; "
+            "please report it"
         )
     return tuple(mapping.image(state) for state in states)

@@ -1,8 +1,8 @@
 """Translates expressions of the IR into first-order formulas for unbounded sorts.
 
-`Formulas.holds` gives a formula to *assert*: an expression is true, or it is false. Because the polarity is known, each related
-value can be bound by a universal quantifier, and elements that a ground formula claims to exist become constants. This avoids
-needless alternations of quantifiers.
+`Formulas.holds` gives a formula to *assert*: an expression is true, or it is false. Because the
+polarity is known, each related value can be bound by a universal quantifier, and elements that a
+ground formula claims to exist become constants. This avoids needless alternations of quantifiers.
 """
 
 from __future__ import annotations
@@ -189,13 +189,17 @@ class Formulas(Comparisons):
             case ir.Quantifier() | ir.IsQuorum() | ir.Call():
                 return self.holds(expr, frame, True, None)
             case ir.IsMajority():
-                # This would need counting. A proof knows that quorums intersect, but nothing about majorities of other sets.
+                # This would need counting. A proof knows that quorums intersect, but nothing about
+                # majorities of other sets.
                 self.refuse(expr, "`is_majority`, of a set that the state holds,")
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}`")
 
     def _ordered(self, operator: str, a: Value, b: Value, naming: Naming) -> z3.BoolRef:
-        """`<` or `<=`. If all terms are ground, the compared values get names that other formulas can use."""
+        """`<` or `<=`.
+
+        If all terms are ground, the compared values get names that other formulas can use.
+        """
         if naming.ground is None and isinstance(a, Related) and isinstance(b, Scalar):
             return (
                 fold_not(a.above(b.term))
@@ -218,7 +222,10 @@ class Formulas(Comparisons):
         ground: Ground | None,
         leaf: Callable[[Frame, Ground | None], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The claim that all values of the binders satisfy the leaf, or that some do. Existential variables become constants if the formula is ground."""
+        """The claim that all values of the binders satisfy the leaf, or that some do.
+
+        Existential variables become constants if the formula is ground.
+        """
         if not binders:
             return leaf(frame, ground)
         binder, *rest = binders
@@ -318,7 +325,10 @@ class Formulas(Comparisons):
         ground: Ground | None,
         naming: Naming,
     ) -> z3.BoolRef:
-        """Membership, asserted to be true or false. The caller must close the element's own names."""
+        """Membership, asserted to be true or false.
+
+        The caller must close the element's own names.
+        """
         members, frame = frame.unfold(members)
         match members:
             case ir.SetExpr(elements=elements):
@@ -528,7 +538,8 @@ class Formulas(Comparisons):
             case ir.Slice(sequence=sequence, after=after, last=last_expr):
                 old = self.value_as(Entries, sequence, frame, naming)
                 low, high = self.term(after, frame, naming), self.term(last_expr, frame, naming)
-                # An axiom says that no window ends before it begins. This must also hold in a branch that is not taken.
+                # An axiom says that no window ends before it begins. This must also hold in a
+                # branch that is not taken.
                 return Entries(type_, low, fold_if(le(low, high), high, low), old.at)
             case ir.Splice(sequence=sequence, at=at, window=window):
                 old, new = (

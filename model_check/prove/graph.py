@@ -10,6 +10,7 @@ from typing import TypeAlias
 import networkx as nx
 
 from model_check.behaviour.files import write_file
+from model_check.behaviour.wording import summary_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import Obligation
 from model_check.prove.picture import draw
@@ -24,23 +25,27 @@ OWN = "what is proved"
 
 
 def proof_graph(protocol: type[Protocol], supports: Supports) -> Graph:
-    """The graph of all invariants, action properties, lemmas, refinement mappings and definedness. An edge leads from each to the lemmas that it needs.
+    """The graph of all invariants, action properties, lemmas, refinement mappings and definedness.
 
-    A node has `topic` and `doc`. An edge has `actions`: the actions whose obligations need the lemma (`implied` for a proof within one
-    state). If a lemma is needed for its own preservation, it has no edge to itself.
+    An edge leads from each to the lemmas that it needs.
+
+    A node has `topic` and `doc`. An edge has `actions`: the actions whose obligations need the
+    lemma (`implied` for a proof within one state). If a lemma is needed for its own preservation,
+    it has no edge to itself.
     """
     graph: Graph = nx.DiGraph(name=protocol.__name__)
     for prop in protocol.ir.safety_properties:
-        graph.add_node(prop.name, topic=prop.topic or OWN, doc=prop.doc.partition("\n")[0])
+        graph.add_node(prop.name, topic=prop.topic or OWN, doc=summary_of(prop.doc))
     for mapping in protocol.ir.refinements:
-        graph.add_node(mapping.name, topic=OWN, doc=mapping.doc.partition("\n")[0])
+        graph.add_node(mapping.name, topic=OWN, doc=summary_of(mapping.doc))
     if any(obligation.lemma == DEFINED for obligation in supports):
         graph.add_node(
             DEFINED, topic=OWN, doc="Every expression has a value where it is evaluated."
         )
     for obligation, paths in supports.items():
         for other in sorted({name for path in paths for name in path}):
-            # A support also names variables. Their types imply that each has a value, so they are not lemmas.
+            # A support also names variables. Their types imply that each has a value, so they are
+            # not lemmas.
             if other in graph and other != obligation.lemma:
                 if not graph.has_edge(obligation.lemma, other):
                     graph.add_edge(obligation.lemma, other, actions=[])
@@ -49,14 +54,21 @@ def proof_graph(protocol: type[Protocol], supports: Supports) -> Graph:
 
 
 def write_proof_graph(protocol: type[Protocol], supports: Supports, path: Path) -> None:
-    """Draw the proof graph as .svg. Raises IonianError for another extension, or if the file cannot be written."""
+    """Draw the proof graph as .svg.
+
+    Raises IonianError for another extension, or if the file cannot be written.
+    """
     if path.suffix != ".svg":
         raise IonianError(f"{path}: the file name must end in .svg")
     write_file(path, to_svg(proof_graph(protocol, supports)))
 
 
 def _topics(graph: Graph) -> list[str]:
-    """The topics from top to bottom. A proof is written from the bottom up, and the protocol's own properties come first in the picture."""
+    """The topics from top to bottom.
+
+    A proof is written from the bottom up, and the protocol's own properties come first in the
+    picture.
+    """
     found = list(dict.fromkeys(topic for _, topic in graph.nodes(data="topic")))
     return [OWN, *(t for t in reversed(found) if t != OWN)]
 

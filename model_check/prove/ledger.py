@@ -30,12 +30,17 @@ def ledger_of(protocol: type[Protocol]) -> Path:
 
 
 def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of a proof's ledger, and those that it inherits. Raises IonianError if a file is damaged."""
+    """The hints of a proof's ledger, and those that it inherits.
+
+    Raises IonianError if a file is damaged.
+    """
     return inherited_hints(protocol) | _own_hints(protocol)
 
 
 def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of the nearest base class with a ledger, for obligations that the proof still has."""
+    """The hints of the nearest base class with a ledger, for obligations that the proof
+    still has.
+    """
     for base in protocol.__mro__[1:]:
         if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
             hints = inherited_hints(base) | own
@@ -55,7 +60,8 @@ def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
         }
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
-            f"{path} is not a ledger ({type(error).__name__}: {error}); delete it, or write it again with `python -m proofs.ledger`"
+            f"{path} is not a ledger ({type(error).__name__}: {error}); "
+            "delete it, or write it again with `python -m proofs.ledger`"
         ) from None
 
 
@@ -108,7 +114,10 @@ def users_of(lemma: str, hints: Mapping[Obligation, Discharge]) -> list[Obligati
 
 
 def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Discharge]) -> list[str]:
-    """The lemmas that no obligation of another lemma uses. The spec's own properties, which have no topic, are not included."""
+    """The lemmas that no obligation of another lemma uses.
+
+    The spec's own properties, which have no topic, are not included.
+    """
     return [
         p.name for p in protocol.ir.of_kind("invariant") if p.topic and not users_of(p.name, hints)
     ]

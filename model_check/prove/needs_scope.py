@@ -1,4 +1,7 @@
-"""Refuses by name what needs a scope. First-order formulas over unbounded sorts know the order of numbers, but no sums."""
+"""Refuses by name what needs a scope.
+
+First-order formulas over unbounded sorts know the order of numbers, but no sums.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +42,9 @@ _KNOWN = {
     *(ir.EmptySeq, ir.Bound, ir.At, ir.Append, ir.Slice, ir.Splice, ir.Extend),
     *(ir.Neighbour, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
 }
-"""The kinds of expressions that `formulas.py`, `definedness.py` and `sort_ends.py` translate or refuse by name."""
+"""The kinds of expressions that `formulas.py`, `definedness.py` and `sort_ends.py` translate or
+refuse by name.
+"""
 
 
 def refuse_unknown(protocol: ir.ProtocolIR) -> None:
@@ -48,7 +53,9 @@ def refuse_unknown(protocol: ir.ProtocolIR) -> None:
 
 
 def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
-    """Raise SpecError if the state holds maps that have no unbounded form, or the steps or properties that are to be proved count something."""
+    """Raise SpecError if the state holds maps that have no unbounded form, or the steps or
+    properties that are to be proved count something.
+    """
     for variable in protocol.variables:
         if variable.channels:
             _refuse("`Channels`", variable.place)

@@ -1,7 +1,9 @@
-"""Lists what must be proved: the initial states satisfy each lemma, each action preserves each lemma, and each step refines the abstract protocol.
+"""Lists what must be proved: the initial states satisfy each lemma, each action preserves each
+lemma, and each step refines the abstract protocol.
 
-An obligation is a pair of an action and a lemma. On every path through the action, these formulas must be unsatisfiable together: the axioms, the
-lemmas before the step, the path, and the negated lemma after it. Then the obligation is discharged.
+An obligation is a pair of an action and a lemma. On every path through the action, these formulas
+must be unsatisfiable together: the axioms, the lemmas before the step, the path, and the negated
+lemma after it. Then the obligation is discharged.
 """
 
 from __future__ import annotations
@@ -33,21 +35,27 @@ IMPLICATION = "implied"
 
 @dataclass(frozen=True)
 class Obligation:
-    """An action preserves a lemma, the initial states satisfy it, or the action's steps satisfy an action property.
+    """An action preserves a lemma, the initial states satisfy it, or the action's steps satisfy an
+    action property.
 
-    If `lemma` is a refinement mapping: the action's steps refine the abstract protocol. If `lemma` is `defined`: each expression of the
-    action has a value. With the action `implied`, this concerns properties and mappings.
+    If `lemma` is a refinement mapping: the action's steps refine the abstract protocol. If `lemma`
+    is `defined`: each expression of the action has a value. With the action `implied`, this
+    concerns properties and mappings.
     """
 
     action: str
     lemma: str
     about: frozenset[str] | None = field(default=None, compare=False, repr=False)
-    """For `defined`: the only properties and mappings whose expressions must have a value. None for all."""
+    """For `defined`: the only properties and mappings whose expressions must have a value. None for
+    all.
+    """
 
 
 @dataclass(frozen=True)
 class Query:
-    """One path of an obligation, or one case of it: the facts that need no lemma, and the negated goal."""
+    """One path of an obligation, or one case of it: the facts that need no lemma, and the negated
+    goal.
+    """
 
     facts: tuple[z3.BoolRef, ...]
     goal: z3.BoolRef
@@ -114,7 +122,10 @@ def _defined(*nodes: object) -> tuple[str, ...]:
 
 
 class Encoding:
-    """A protocol with its lemmas as first-order formulas, for any cluster size. Some of its rules may be removed."""
+    """A protocol with its lemmas as first-order formulas, for any cluster size.
+
+    Some of its rules may be removed.
+    """
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
         refuse_unknown(protocol.ir)
@@ -149,7 +160,10 @@ class Encoding:
 
     @property
     def totality(self) -> dict[str, z3.BoolRef]:
-        """For each value that a relation represents: the formula that it exists. These formulas lead upwards in the order of sorts."""
+        """For each value that a relation represents: the formula that it exists.
+
+        These formulas lead upwards in the order of sorts.
+        """
         return self.signature.totality
 
     @functools.cache  # noqa: B019  # an encoding lives as long as the process that proves with it
@@ -165,9 +179,11 @@ class Encoding:
 
     @functools.cache  # noqa: B019  # as above
     def paths(self, action: str) -> tuple[list[Path], int]:
-        """The paths to the states in which a goal must hold, and the first number that is free for names.
+        """The paths to the states in which a goal must hold, and the first number that is free for
+        names.
 
-        An action has no path that its own guards exclude. A theorem has one path, which changes nothing.
+        An action has no path that its own guards exclude. A theorem has one path, which changes
+        nothing.
         """
         with self.universe.names_from(0) as names:
             if action == IMPLICATION:
@@ -184,14 +200,18 @@ class Encoding:
 
     def _possible(self, path: Path) -> bool:
         solver = z3.Solver(ctx=z3.Context())
-        # This limit counts the solver's steps, not seconds, so that the set of paths does not depend on the machine's load.
+        # This limit counts the solver's steps, not seconds, so that the set of paths does not
+        # depend on the machine's load.
         solver.set("rlimit", 2_000_000)
         solver.set("ctrl_c", False)
         solver.add(*(f.translate(solver.ctx) for f in (*self.axioms, *path.facts)))
         return bool(solver.check() != z3.unsat)
 
     def queries(self, obligation: Obligation) -> list[Query]:
-        """The queries of an obligation, the same ones at every call. There is one for each path; for a refinement, one for each case of a path."""
+        """The queries of an obligation, the same ones at every call.
+
+        There is one for each path; for a refinement, one for each case of a path.
+        """
         if obligation.lemma in self.arithmetic:
             return [Query((), self.arithmetic[obligation.lemma](), is_arithmetic=True)]
         paths, free = self.paths(obligation.action)
@@ -235,7 +255,9 @@ class Encoding:
     def _undefined(
         self, obligation: Obligation, paths: list[Path]
     ) -> Iterator[tuple[Ground, z3.BoolRef]]:
-        """The claims that an evaluated expression has no value: in an action and the action properties, or in the other properties."""
+        """The claims that an evaluated expression has no value: in an action and the action
+        properties, or in the other properties.
+        """
         action, about = obligation.action, obligation.about
         if action == INITIATION:
             yield from WatchedSteps(self.formulas).claims(self.ir.init, {})

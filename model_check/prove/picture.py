@@ -1,4 +1,6 @@
-"""Draws a proof: the protocol's properties on top, a band for each topic, and lines from each lemma down to those that it needs."""
+"""Draws a proof: the protocol's properties on top, a band for each topic, and lines from each lemma
+down to those that it needs.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,8 @@ _COLOURS = ("#607d8b", "#d0672a", "#b04fab", "#3f83d1", "#22997a", "#a88710", "#
 _STYLE = """\
 text{font-family:ui-monospace,monospace;font-size:11px;fill:#1f2328} .paper{fill:#fff}
 .title,.topic{font-family:sans-serif;font-weight:bold} .title{font-size:15px} .topic{font-size:12px}
-path{fill:none;stroke-width:1.3;stroke-opacity:.75} .up{stroke-dasharray:5 3} a:hover rect,g:hover path{stroke-width:3;stroke-opacity:1}
+path{fill:none;stroke-width:1.3;stroke-opacity:.75} .up{stroke-dasharray:5 3} a:hover rect,g:hover \
+path{stroke-width:3;stroke-opacity:1}
 @media (prefers-color-scheme:dark){text{fill:#e6edf3} .paper{fill:#0d1117}}"""
 
 
@@ -37,7 +40,10 @@ _Item: TypeAlias = "str | _Bend"
 
 
 def _levels(graph: Graph, order: Sequence[str]) -> dict[str, int]:
-    """The height of each lemma above those that need nothing. If lemmas need each other, the first in the order is above the others."""
+    """The height of each lemma above those that need nothing.
+
+    If lemmas need each other, the first in the order is above the others.
+    """
     level: dict[str, int] = {}
     entered: set[str] = set()
 
@@ -55,14 +61,18 @@ def _levels(graph: Graph, order: Sequence[str]) -> dict[str, int]:
 
 
 def _rows(graph: Graph, topics: Sequence[str]) -> list[tuple[str, list[str]]]:
-    """The rows of boxes, each with its topic. Within a topic, a lemma is above those that it needs."""
+    """The rows of boxes, each with its topic.
+
+    Within a topic, a lemma is above those that it needs.
+    """
     rows = []
     for topic in topics:
         # Add the nodes one by one, because a subgraph of networkx has no fixed order.
         inner: Graph = nx.DiGraph()
         inner.add_nodes_from(n for n, t in graph.nodes(data="topic") if t == topic)
         inner.add_edges_from((a, b) for a, b in graph.edges if a in inner and b in inner)
-        # The main lemma of a topic comes last in the proof. The main properties of a protocol come first.
+        # The main lemma of a topic comes last in the proof. The main properties of a protocol come
+        # first.
         level = _levels(inner, list(inner) if topic == topics[0] else list(reversed(list(inner))))
         for at in sorted(set(level.values()), reverse=True):
             row: list[str] = []
@@ -76,7 +86,10 @@ def _rows(graph: Graph, topics: Sequence[str]) -> list[tuple[str, list[str]]]:
 
 
 def _visible_edges(graph: Graph, row_of: Mapping[str, int]) -> list[tuple[str, str]]:
-    """The edges to draw. An edge that leads down is left out if a longer path connects the same lemmas."""
+    """The edges to draw.
+
+    An edge that leads down is left out if a longer path connects the same lemmas.
+    """
     down = nx.DiGraph((a, b) for a, b in graph.edges if row_of[a] < row_of[b])
     shown = nx.transitive_reduction(down)
     return [(a, b) for a, b in graph.edges if shown.has_edge(a, b) or not down.has_edge(a, b)]
@@ -94,7 +107,9 @@ def _width(item: _Item) -> float:
 
 
 def _spread(row: Sequence[_Item], wanted: Mapping[_Item, float]) -> dict[_Item, float]:
-    """The centres of a row's items: as close as possible to the wanted positions, without overlap (isotonic regression)."""
+    """The centres of a row's items: as close as possible to the wanted positions, without overlap
+    (isotonic regression).
+    """
     offsets = [0.0]
     for left, right in itertools.pairwise(row):
         offsets.append(offsets[-1] + (_width(left) + _width(right)) / 2 + _GAP)
@@ -111,7 +126,10 @@ def _spread(row: Sequence[_Item], wanted: Mapping[_Item, float]) -> dict[_Item, 
 
 
 def _columns(rows: list[list[_Item]], ways: Sequence[Sequence[_Item]]) -> dict[_Item, float]:
-    """The horizontal position of each item. Each row in turn moves towards the mean position of its neighbours, from top to bottom and back."""
+    """The horizontal position of each item.
+
+    Each row in turn moves towards the mean position of its neighbours, from top to bottom and back.
+    """
     lines: nx.Graph[_Item] = nx.Graph()
     lines.add_nodes_from(item for row in rows for item in row)
     lines.add_edges_from(pair for way in ways for pair in itertools.pairwise(way))
@@ -147,8 +165,9 @@ def _columns(rows: list[list[_Item]], ways: Sequence[Sequence[_Item]]) -> dict[_
 def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
     """The picture as SVG. `links` maps a lemma to the address that its box links to.
 
-    Lines that follow from others are left out, and lines to one lemma join. A dashed line leads up: the two lemmas need each other. The tooltip of a box
-    shows its lemma's text and the lemmas that it needs.
+    Lines that follow from others are left out, and lines to one lemma join. A dashed line leads up:
+    the two lemmas need each other. The tooltip of a box shows its lemma's text and the lemmas that
+    it needs.
     """
     boxes = _rows(graph, topics)
     row_of = {name: number for number, (_, row) in enumerate(boxes) for name in row}
@@ -170,10 +189,12 @@ def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
     )
     return "\n".join(
         [
-            f'<svg xmlns="http://www.w3.org/2000/svg" width="{_WIDTH}" height="{height:.0f}" viewBox="0 0 {_WIDTH} {height:.0f}">',
+            f'<svg xmlns="http://www.w3.org/2000/svg" width="{_WIDTH}" height="{height:.0f}" '
+            f'viewBox="0 0 {_WIDTH} {height:.0f}">',
             f"<style>{_STYLE}</style>",
             '<rect class="paper" width="100%" height="100%"/>',
-            f'<text class="title" x="12" y="24">{escape(graph.graph["name"])}: each lemma, and the lemmas that it uses</text>',
+            f'<text class="title" x="12" y="24">{escape(graph.graph["name"])}: '
+            "each lemma, and the lemmas that it uses</text>",
             *bands,
             *(
                 _line(
@@ -198,22 +219,32 @@ def draw(graph: Graph, topics: Sequence[str], links: Mapping[str, str]) -> str:
 
 def _band(topic: str, colour: str, top: float, height: float) -> list[str]:
     return [
-        f'<rect x="4" y="{top:.0f}" width="{_WIDTH - 8}" height="{height:.0f}" rx="6" fill="{colour}" fill-opacity="0.1"/>',
-        f'<text class="topic" x="12" y="{top + 17:.0f}" style="fill:{colour}">{escape(topic)}</text>',
+        f'<rect x="4" y="{top:.0f}" width="{_WIDTH - 8}" height="{height:.0f}" rx="6" '
+        f'fill="{colour}" fill-opacity="0.1"/>',
+        f'<text class="topic" x="12" y="{top + 17:.0f}" '
+        f'style="fill:{colour}">{escape(topic)}</text>',
     ]
 
 
 def _line(start: tuple[float, float], end: tuple[float, float], arrives: bool, colour: str) -> str:
-    """A line from row to row. It is vertical within the height of a box at both ends, and has an arrowhead if it arrives at a lemma."""
+    """A line from row to row.
+
+    It is vertical within the height of a box at both ends, and has an arrowhead if it arrives at a
+    lemma.
+    """
     (x, y), (u, v), half = start, end, _BOX / 2
     side = 1 if y <= v else -1
     middle = (y + v) / 2 if y != v else y + _ROW / 2
     tip = v - side * half if y != v else v + half
     kind = "" if y < v else ' class="up"'
-    path = f'<path{kind} d="M{x:.0f},{y:.0f} v{side * half:.0f} C{x:.0f},{middle:.0f} {u:.0f},{middle:.0f} {u:.0f},{tip:.0f} V{v:.0f}" stroke="{colour}"/>'
+    path = (
+        f'<path{kind} d="M{x:.0f},{y:.0f} v{side * half:.0f} C{x:.0f},{middle:.0f} '
+        f'{u:.0f},{middle:.0f} {u:.0f},{tip:.0f} V{v:.0f}" stroke="{colour}"/>'
+    )
     back = tip - side * 7 if y != v else tip + 7
     return path + (
-        f'<polygon points="{u - 4:.0f},{back:.0f} {u + 4:.0f},{back:.0f} {u:.0f},{tip:.0f}" fill="{colour}"/>'
+        f'<polygon points="{u - 4:.0f},{back:.0f} {u + 4:.0f},{back:.0f} {u:.0f},{tip:.0f}" '
+        f'fill="{colour}"/>'
         if arrives
         else ""
     )
@@ -224,7 +255,8 @@ def _box(graph: Graph, place: tuple[float, float], name: str, colour: str, link:
     needs = ", ".join(graph[name]) or "no other lemma"
     shown = (
         f"<title>{escape(graph.nodes[name]['doc'])}&#10;Uses {escape(needs)}.</title>"
-        f'<rect class="paper" x="{x - width / 2:.0f}" y="{y - _BOX / 2:.0f}" width="{width:.0f}" height="{_BOX}" rx="5" stroke="{colour}" stroke-width="1.4"/>'
+        f'<rect class="paper" x="{x - width / 2:.0f}" y="{y - _BOX / 2:.0f}" width="{width:.0f}" '
+        f'height="{_BOX}" rx="5" stroke="{colour}" stroke-width="1.4"/>'
         f'<text x="{x:.0f}" y="{y + 4:.0f}" text-anchor="middle">{escape(name)}</text>'
     )
     return f'<a href="{escape(link)}">{shown}</a>' if link else f"<g>{shown}</g>"

@@ -21,7 +21,11 @@ IN_THIS_PROCESS = -1
 
 @dataclass(frozen=True)
 class Task:
-    """The data for a worker process. `load` returns the protocol there, because classes from a user's file cannot be sent between processes."""
+    """The data for a worker process.
+
+    `load` returns the protocol there, because classes from a user's file cannot be sent between
+    processes.
+    """
 
     load: Callable[[], type[Protocol]]
     without: frozenset[str]
@@ -70,7 +74,10 @@ class Worker(workers.Worker[Obligation, Discharge]):
 def discharge_all(
     task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]
 ) -> None:
-    """Discharge obligations in several processes. `progress` receives each outcome as it comes. No process outlives the call."""
+    """Discharge obligations in several processes.
+
+    `progress` receives each outcome as it comes. No process outlives the call.
+    """
     if jobs == IN_THIS_PROCESS:
         prover = Prover(task.load(), task.without, task.limits)
         for obligation in obligations:

@@ -1,10 +1,12 @@
-"""Runs a proof for any cluster size: selects the obligations, discharges them, and sums up the result.
+"""Runs a proof for any cluster size: selects the obligations, discharges them, and sums up the
+result.
 
-A lemma is proved only together with the lemmas that its proof assumes. So after the obligations of a selected lemma come those of the
-lemmas that they used, and so on. The actions and all these lemmas must also have a value wherever they are evaluated.
+A lemma is proved only together with the lemmas that its proof assumes. So after the obligations of
+a selected lemma come those of the lemmas that they used, and so on. The actions and all these
+lemmas must also have a value wherever they are evaluated.
 
-An obligation of one action alone shows less: the steps of this action preserve the lemma, if all lemmas
-hold before them.
+An obligation of one action alone shows less: the steps of this action preserve the lemma, if all
+lemmas hold before them.
 """
 
 from __future__ import annotations
@@ -75,8 +77,14 @@ class Selection:
         """The message for a lemma that none of the selected actions has an obligation for."""
         actions = " and ".join(self.actions)
         if list(possible) == [IMPLICATION]:
-            return f"`{lemma}` follows from other lemmas, so it is not checked for {actions}; leave out --action to check the lemmas that it needs"
-        return f"there is nothing to check about `{lemma}` for {actions}; write --action with one of {', '.join(possible)}, or leave it out"
+            return (
+                f"`{lemma}` follows from other lemmas, so it is not checked for {actions}; "
+                "leave out --action to check the lemmas that it needs"
+            )
+        return (
+            f"there is nothing to check about `{lemma}` for {actions}; "
+            f"write --action with one of {', '.join(possible)}, or leave it out"
+        )
 
 
 @dataclass(frozen=True)
@@ -125,9 +133,12 @@ class Proof(Judged):
 
     @property
     def verdict(self) -> str:
-        """`proved`: the selected lemmas hold in every reachable state. `partly_proved`: only the selected actions were checked.
+        """`proved`: the selected lemmas hold in every reachable state.
 
-        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython has found a run that violates a property.
+        `partly_proved`: only the selected actions were checked.
+
+        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython has
+        found a run that violates a property.
         """
         if self.cross_check is not None and self.cross_check.refutation is not None:
             return "violated"
@@ -256,7 +267,9 @@ def _entry(found: Discharge) -> dict[str, Any]:
 
 
 def scope_of(protocol: type[Protocol]) -> str:
-    """The sizes for which a proof holds, as text: any cluster size, log length, number of terms, values and messages."""
+    """The sizes for which a proof holds, as text: any cluster size, log length, number of terms,
+    values and messages.
+    """
     voters = ir.sorts_with_quorums(protocol.ir)
     logs = {
         t.index
@@ -277,7 +290,8 @@ def scope_of(protocol: type[Protocol]) -> str:
     found = ["cluster size"] * bool(voters) + ["log length"] * bool(logs)
     if counted:
         found.append(
-            f"number of {' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}"
+            "number of "
+            f"{' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}"
         )
     if not found:
         return "all reachable states"
@@ -289,7 +303,8 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     ordered = [s.name for s in protocol.ir.sorts if s.ordered]
     orders = (
         [
-            f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, with a least element"
+            f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, "
+            "with a least element"
         ]
         if ordered
         else []
@@ -305,14 +320,17 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
 
 
 def check_provable(protocol: type[Protocol]) -> None:
-    """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, no sort missing in its `order`, and theorems that exist."""
+    """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, no
+    sort missing in its `order`, and theorems that exist.
+    """
     refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
     name, place = protocol.ir.name, protocol.ir.place
     missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
     if missing:
         raise place.error(
-            f"`order` of {name} lacks {', '.join(missing)}; name every sort, from the highest to the lowest, or leave `order` out"
+            f"`order` of {name} lacks {', '.join(missing)}; "
+            "name every sort, from the highest to the lowest, or leave `order` out"
         )
     for reserved, definitions in (
         (DEFINED, protocol.ir.properties),
@@ -341,7 +359,8 @@ def check_provable(protocol: type[Protocol]) -> None:
         if theorem not in known:
             instead = nearest_or(theorem, known, f"write one of {', '.join(known)}")
             raise place.error(
-                f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; {instead}"
+                f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; "
+                f"{instead}"
             )
 
 
@@ -354,11 +373,12 @@ def prove(
     jobs: int = 2,
     progress: Callable[[Discharge, int], None] = lambda _, __: None,
 ) -> Proof:
-    """Discharge the selected obligations of a protocol, and those of the lemmas that the proof of a selected lemma needs.
+    """Discharge the selected obligations of a protocol, and those of the lemmas that the proof of a
+    selected lemma needs.
 
-    `load` returns the protocol. It is called in this process and in the workers, so it must be picklable. `progress` receives each outcome,
-    and the number of obligations known so far.
-    Ctrl-C ends the run in good order. The result then has the obligations discharged so far.
+    `load` returns the protocol. It is called in this process and in the workers, so it must be
+    picklable. `progress` receives each outcome, and the number of obligations known so far. Ctrl-C
+    ends the run in good order. The result then has the obligations discharged so far.
     """
     began = time.perf_counter()
     load = partial(provable_part, load)
@@ -399,9 +419,12 @@ def prove(
 
 
 def _cross_check(proof: Proof) -> CrossCheck | None:
-    """CPython's search before PROVED. For an open proof: a run that violates one of the spec's own properties, if CPython finds one.
+    """CPython's search before PROVED.
 
-    A wrong lemma, a removed rule and a single action are questions about the proof. Their answer is the open obligation.
+    For an open proof: a run that violates one of the spec's own properties, if CPython finds one.
+
+    A wrong lemma, a removed rule and a single action are questions about the proof. Their answer is
+    the open obligation.
     """
     protocol, seed = proof.protocol, proof.limits.seed
     names = {outcome.obligation.lemma for outcome in proof.outcomes}
@@ -420,7 +443,10 @@ def _cross_check(proof: Proof) -> CrossCheck | None:
 def _next_level(
     protocol: type[Protocol], wanted: Sequence[Obligation], found: Mapping[Obligation, Discharge]
 ) -> list[Obligation]:
-    """The obligations of the lemmas that were assumed so far and are not yet proved themselves. None if an obligation is open: that settles the verdict."""
+    """The obligations of the lemmas that were assumed so far and are not yet proved themselves.
+
+    None if an obligation is open: that settles the verdict.
+    """
     if any(o not in found or not found[o].discharged for o in wanted):
         return []
     assumed = {
@@ -432,7 +458,10 @@ def _next_level(
 
 
 def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list[Obligation]:
-    """The obligations that the actions and the proved lemmas have a value. One comes again if it must now cover more lemmas."""
+    """The obligations that the actions and the proved lemmas have a value.
+
+    One comes again if it must now cover more lemmas.
+    """
     names = frozenset(o.lemma for o in proved) - {DEFINED}
     on_steps = names.intersection(p.name for p in protocol.ir.of_kind("action_property"))
     covered = {o: o.about for o in proved}
@@ -448,7 +477,8 @@ def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list
 def _longest_first(
     obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]
 ) -> list[Obligation]:
-    """Obligations in order of their earlier duration, longest first, so that no process is left alone with a long one.
+    """Obligations in order of their earlier duration, longest first, so that no process is left
+    alone with a long one.
 
     Unknown durations come even before.
     """

@@ -1,6 +1,7 @@
 """Discharges obligations: one solver query for each path, first with few lemmas, then with more.
 
-Only `unsat` counts. An obligation is open if no set of lemmas discharges it within the limit. Then the proof is open, too.
+Only `unsat` counts. An obligation is open if no set of lemmas discharges it within the limit. Then
+the proof is open, too.
 """
 
 from __future__ import annotations
@@ -28,19 +29,27 @@ from model_check.prove.sorts import subterms
 from spec.language import Protocol
 
 STEPS_PER_SECOND, CLOCK_FACTOR = 4_000_000, 10
-"""The number of Z3's own steps (`rlimit`) in a second on the idle benchmark machine. Time limits are given to Z3 in such steps. So its
-answers do not depend on the machine's load. The clock ends a query only after CLOCK_FACTOR times its seconds."""
+"""The number of Z3's own steps (`rlimit`) in a second on the idle benchmark machine. Time limits
+are given to Z3 in such steps. So its answers do not depend on the machine's load. The clock ends a
+query only after CLOCK_FACTOR times its seconds.
+"""
 
 _USES = "uses "
-"""The prefix of the names by which an unsat core refers to lemmas. No function in a query has such a name."""
+"""The prefix of the names by which an unsat core refers to lemmas. No function in a query has such
+a name.
+"""
 
 Support = tuple[str, ...]
-"""The lemmas that one path's query uses. A variable's name stands for the formula that its value exists."""
+"""The lemmas that one path's query uses. A variable's name stands for the formula that its value
+exists.
+"""
 
 
 @dataclass(frozen=True)
 class Limits:
-    """The time for each path of an obligation (in seconds, counted in the solver's steps), the random seed, and the memory (in bytes, for each process)."""
+    """The time for each path of an obligation (in seconds, counted in the solver's steps), the
+    random seed, and the memory (in bytes, for each process).
+    """
 
     timeout: float = 20.0
     seed: int = 0
@@ -52,7 +61,8 @@ class Discharge:
     """The outcome of an obligation.
 
     Attributes:
-        result: `unsat` (discharged), `sat` (a counterexample to induction even with all lemmas), `unknown` or `not tried`.
+        result: `unsat` (discharged), `sat` (a counterexample to induction even with all lemmas),
+            `unknown` or `not tried`.
         support: The lemmas that each path used.
         counterexample: A counterexample to induction in a small cluster, if one was found.
     """
@@ -82,14 +92,18 @@ class Prover:
             z3.set_param("memory_max_size", max(1, limits.memory // 1_000_000))
 
     def known(self, name: str) -> z3.BoolRef:
-        """A lemma or theorem about the state before the step, or the formula that a variable's value exists."""
+        """A lemma or theorem about the state before the step, or the formula that a variable's
+        value exists.
+        """
         encoding = self.encoding
         if name in encoding.totality:
             return encoding.totality[name]
         return encoding.hypothesis(name)
 
     def usable(self, obligation: Obligation) -> list[str]:
-        """The lemmas that may be assumed: none for an initial state, and only earlier theorems for a theorem."""
+        """The lemmas that may be assumed: none for an initial state, and only earlier theorems for
+        a theorem.
+        """
         if obligation.lemma in self.encoding.arithmetic:
             return []
         if obligation.action == INITIATION:
@@ -100,9 +114,12 @@ class Prover:
         return [*self.encoding.facts, *self.encoding.lemmas, *theorems]
 
     def discharge(self, obligation: Obligation, hint: Discharge | None = None) -> Discharge:
-        """Try to discharge an obligation. The lemmas of an earlier outcome, the `hint`, are tried first.
+        """Try to discharge an obligation.
 
-        If the first quick queries fail, the small clusters are searched next. Only then does the solver get its full time.
+        The lemmas of an earlier outcome, the `hint`, are tried first.
+
+        If the first quick queries fail, the small clusters are searched next. Only then does the
+        solver get its full time.
         """
         began = time.perf_counter()
         queries = self.encoding.queries(obligation)
@@ -140,7 +157,10 @@ class Prover:
 
     @staticmethod
     def hinted(hint: Discharge | None, count: int) -> tuple[Support | None, ...]:
-        """The lemmas to try first for each of `count` paths. If the number of paths has changed, all lemmas of the old paths are tried for each new one."""
+        """The lemmas to try first for each of `count` paths.
+
+        If the number of paths has changed, all lemmas of the old paths are tried for each new one.
+        """
         if hint is None or len(hint.support) == count:
             return (None,) * count if hint is None else hint.support
         return (tuple(dict.fromkeys(name for support in hint.support for name in support)),) * count
@@ -165,7 +185,9 @@ class Prover:
     def at_once(
         self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
     ) -> Support | None:
-        """Try to refute a query without a search: with the lemmas that served before, or with the lemma alone. None if neither works within the time."""
+        """Try to refute a query without a search: with the lemmas that served before, or with the
+        lemma alone. None if neither works within the time.
+        """
         for support in itertools.islice(self.attempts(query, obligation, hint), 2):
             if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
                 return support
@@ -174,7 +196,10 @@ class Prover:
     def refute(
         self, query: Query, obligation: Obligation, hint: Support | None
     ) -> tuple[z3.CheckSatResult, Support]:
-        """Show that a query is unsatisfiable, and with which lemmas. The result is `sat` only if the query is satisfiable with all lemmas."""
+        """Show that a query is unsatisfiable, and with which lemmas.
+
+        The result is `sat` only if the query is satisfiable with all lemmas.
+        """
         left = self.limits.timeout
         for support in self.attempts(query, obligation, hint):
             if (
@@ -198,7 +223,9 @@ class Prover:
     def attempts(
         self, query: Query, obligation: Obligation, hint: Support | None
     ) -> Iterator[Support]:
-        """Sets of lemmas to try before all of them: those that served before, the lemma alone, then those that share most symbols with the query."""
+        """Sets of lemmas to try before all of them: those that served before, the lemma alone, then
+        those that share most symbols with the query.
+        """
         usable = self.usable(obligation)
         own = (obligation.lemma,) if obligation.lemma in usable else ()
         if hint is not None and set(hint) <= {*usable, *self.encoding.totality}:
@@ -230,7 +257,9 @@ class Prover:
         return symbols([self.known(name)]), feeds_itself(self.known(name))
 
     def check(self, query: Query, support: Support, seconds: float) -> z3.CheckSatResult:
-        """One solver query, in a context of its own, so that the answer does not depend on earlier queries."""
+        """One solver query, in a context of its own, so that the answer does not depend on earlier
+        queries.
+        """
         if query is UNTOUCHED:
             return z3.unsat
         solver = self._solver(seconds)
@@ -255,7 +284,10 @@ class Prover:
         return solver
 
     def core(self, query: Query, support: Support, seconds: float) -> Support:
-        """The part of a support that the solver's refutation used. All of it if finding this out takes the solver too much time."""
+        """The part of a support that the solver's refutation used.
+
+        All of it if finding this out takes the solver too much time.
+        """
         solver = self._solver(seconds)
         context = solver.ctx
         solver.add(*(formula.translate(context) for formula in self.formulas(query, ())))
@@ -267,7 +299,10 @@ class Prover:
         return tuple(name for name in support if name in used)
 
     def minimal(self, query: Query, support: Support, seconds: float) -> Support:
-        """A support from which no lemma can be left out, within a time limit for each try. It starts from the solver's unsat core."""
+        """A support from which no lemma can be left out, within a time limit for each try.
+
+        It starts from the solver's unsat core.
+        """
         kept = list(self.core(query, support, seconds))
         for name in tuple(kept):
             fewer = tuple(n for n in kept if n != name)
@@ -287,7 +322,9 @@ def symbols(formulas: Sequence[z3.ExprRef]) -> frozenset[str]:
 
 
 def feeds_itself(formula: z3.ExprRef, outer: frozenset[str] = frozenset()) -> bool:
-    """Whether an asserted formula claims, for each element of a sort, that another element of the same sort exists."""
+    """Whether an asserted formula claims, for each element of a sort, that another element of the
+    same sort exists.
+    """
     if not z3.is_quantifier(formula):
         return any(feeds_itself(part, outer) for part in formula.children())
     sorts = {formula.var_sort(i).name() for i in range(formula.num_vars())}

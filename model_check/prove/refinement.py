@@ -1,10 +1,12 @@
-"""Refinement for any cluster size: each step of a protocol is a step of the abstract protocol, or a stutter.
+"""Refinement for any cluster size: each step of a protocol is a step of the abstract protocol, or a
+stutter.
 
-The mapping's expressions give the abstract states before and after a concrete step. The prover must show that no step is a
-counterexample: the two states differ, and no abstract action leads from one to the other. As parameters of the abstract action it tries
-all terms that the concrete step mentions. If the step mentions no term of a sort, such as a quorum, all elements of the sort count.
-Leaving out terms can make a proof fail, but never succeed, because each rejected parameter is only one more assumption of a query that
-must be unsatisfiable.
+The mapping's expressions give the abstract states before and after a concrete step. The prover must
+show that no step is a counterexample: the two states differ, and no abstract action leads from one
+to the other. As parameters of the abstract action it tries all terms that the concrete step
+mentions. If the step mentions no term of a sort, such as a quorum, all elements of the sort count.
+Leaving out terms can make a proof fail, but never succeed, because each rejected parameter is only
+one more assumption of a query that must be unsatisfiable.
 """
 
 from __future__ import annotations
@@ -43,19 +45,25 @@ class Abstraction:
         missing = [s.name for s in self.ir.sorts if s not in self.universe.protocol.sorts]
         if missing:
             raise mapping.place.error(
-                f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of {self.ir.name}: {', '.join(missing)}"
+                f"`{mapping.name}`: {self.universe.protocol.name} must also use the sorts of "
+                f"{self.ir.name}: {', '.join(missing)}"
             )
         self.concrete = formulas
-        # The abstract protocol keeps all its rules, even one with the same name as a removed rule of the concrete protocol.
+        # The abstract protocol keeps all its rules, even one with the same name as a removed rule
+        # of the concrete protocol.
         self.formulas = Formulas(formulas.universe, formulas.signature, frozenset())
         self.steps = WatchedSteps(self.formulas)
 
     def unmatched_start(self, state: State, ground: Ground) -> z3.BoolRef:
-        """The claim that the image of a concrete initial state is not an initial state of the abstract protocol."""
+        """The claim that the image of a concrete initial state is not an initial state of the
+        abstract protocol.
+        """
         return self._refusal(self.ir.init, {}, self._image(state), ground, ())
 
     def unmatched_step(self, before: State, after: State, ground: Ground) -> list[z3.BoolRef]:
-        """The claim, by cases, that a concrete step is neither a step of the abstract protocol nor a stutter."""
+        """The claim, by cases, that a concrete step is neither a step of the abstract protocol nor
+        a stutter.
+        """
         old, new = self._image(before), self._image(after)
         for name, expr in self.mapping.assignments:
             if all(
@@ -121,7 +129,10 @@ class Abstraction:
         return fold_or(parts)
 
     def _ends(self, old: State, new: State, ground: Ground) -> list[z3.ExprRef]:
-        """The last entries of sequences that changed. An appended entry need not be a parameter of the concrete step."""
+        """The last entries of sequences that changed.
+
+        An appended entry need not be a parameter of the concrete step.
+        """
         naming = Naming(self.universe, ground)
         changed = [
             v
@@ -147,7 +158,9 @@ class Abstraction:
         ground: Ground,
         mentioned: Sequence[z3.ExprRef],
     ) -> z3.BoolRef:
-        """The claim that an abstract action leads from one abstract state to another for none of its parameters."""
+        """The claim that an abstract action leads from one abstract state to another for none of
+        its parameters.
+        """
         parts = []
         for frame, bound, outside in self._choices(action.parameters, Frame({}, before), mentioned):
             known = ground if not bound else None
@@ -160,7 +173,10 @@ class Abstraction:
     def _misses(
         self, after: State, bound: Sequence[z3.ExprRef], ground: Ground, end: Frame
     ) -> z3.BoolRef:
-        """The claim that an abstract step ends in another state. It uses constants if no bound variable occurs in the end state."""
+        """The claim that an abstract step ends in another state.
+
+        It uses constants if no bound variable occurs in the end state.
+        """
         trial = ground.copy(goal=ground.goal)
         formula = self._differ(end.state, after, trial)
         if any(mentions(fact, x) for fact in (formula, *trial.facts) for x in bound):
@@ -171,7 +187,9 @@ class Abstraction:
     def _choices(
         self, binders: Sequence[ir.Binder], frame: Frame, mentioned: Sequence[z3.ExprRef]
     ) -> Iterator[tuple[Frame, tuple[z3.ExprRef, ...], tuple[z3.BoolRef, ...]]]:
-        """The parameters of an action: names, variables for any element, and the conditions that these lie outside their domains."""
+        """The parameters of an action: names, variables for any element, and the conditions that
+        these lie outside their domains.
+        """
         if not binders:
             yield frame, (), ()
             return
@@ -196,7 +214,9 @@ class Abstraction:
         ground: Ground | None,
         then: Callable[[Frame], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The claim that a guard among the statements fails, that one passes the end of a sort, or that `then` fails after them."""
+        """The claim that a guard among the statements fails, that one passes the end of a sort, or
+        that `then` fails after them.
+        """
         if not statements:
             return then(frame)
         fails, first = self._fails(statements, frame, ground, then), statements[0]
@@ -207,7 +227,9 @@ class Abstraction:
         return fold_or([fails, leaves, self._no_value(first, frame, ground)])
 
     def _no_value(self, statement: ir.Statement, frame: Frame, ground: Ground | None) -> z3.BoolRef:
-        """The claim that a statement of the abstract protocol evaluates an expression without a value."""
+        """The claim that a statement of the abstract protocol evaluates an expression without a
+        value.
+        """
         if not ir.may_lack_value(statement):
             return FALSE
         if ground is not None:
@@ -265,9 +287,11 @@ class Abstraction:
 
 
 def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
-    """The cases of a conjunction, from the disjunctions in its first conjuncts, as long as there are few.
+    """The cases of a conjunction, from the disjunctions in its first conjuncts, as long as there
+    are few.
 
-    The solver refutes the cases one by one much sooner than all together, where quantifiers of other cases mislead it.
+    The solver refutes the cases one by one much sooner than all together, where quantifiers of
+    other cases mislead it.
     """
     found: list[list[z3.BoolRef]] = [[]]
     for part in conjuncts:
@@ -279,7 +303,9 @@ def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
 
 
 def alternatives(formula: z3.BoolRef) -> list[z3.BoolRef]:
-    """Formulas of which at least one is true if `formula` is: its disjuncts, or the negated conjuncts of a negated conjunction."""
+    """Formulas of which at least one is true if `formula` is: its disjuncts, or the negated
+    conjuncts of a negated conjunction.
+    """
     if z3.is_or(formula):
         return [option for part in formula.children() for option in alternatives(part)]
     if z3.is_not(formula) and z3.is_and(formula.arg(0)):

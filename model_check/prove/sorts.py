@@ -1,7 +1,9 @@
-"""The sorts of a protocol as uninterpreted Z3 sorts, with their total orders, their quorums, and the order among the sorts.
+"""The sorts of a protocol as uninterpreted Z3 sorts, with their total orders, their quorums, and
+the order among the sorts.
 
-The order among the sorts decides how a map is encoded. It becomes a function if its values lie strictly below all its keys, else a
-relation. So functions only lead downwards, and so do the Skolem functions of most queries.
+The order among the sorts decides how a map is encoded. It becomes a function if its values lie
+strictly below all its keys, else a relation. So functions only lead downwards, and so do the Skolem
+functions of most queries.
 """
 
 from __future__ import annotations
@@ -65,7 +67,9 @@ def fold_if(condition: z3.BoolRef, then: z3.ExprRef, otherwise: z3.ExprRef) -> z
 
 
 def same(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
-    """Equality, folded where both sides are one term or two different constants of an enumeration."""
+    """Equality, folded where both sides are one term or two different constants of
+    an enumeration.
+    """
     if a.eq(b):
         return z3.BoolVal(True)
     if (
@@ -102,7 +106,9 @@ def forall(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
 
 
 def exists(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
-    """An existential quantifier; only the body if there are no variables or the body is constant."""
+    """An existential quantifier; only the body if there are no variables or the body
+    is constant.
+    """
     return (
         body
         if not variables or z3.is_true(body) or z3.is_false(body)
@@ -112,7 +118,10 @@ def exists(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
 
 @functools.cache
 def _enumeration(name: str, members: tuple[str, ...]) -> tuple[z3.SortRef, list[z3.ExprRef]]:
-    """An enumeration and its members. Z3 declares a name once in a process, so protocols that agree on one share it."""
+    """An enumeration and its members.
+
+    Z3 declares a name once in a process, so protocols that agree on one share it.
+    """
     try:
         return cast(tuple[z3.SortRef, list[z3.ExprRef]], z3.EnumSort(name, list(members)))
     except z3.Z3Exception:
@@ -124,7 +133,10 @@ def _enumeration(name: str, members: tuple[str, ...]) -> tuple[z3.SortRef, list[
 
 
 def is_interned(type_: Type) -> bool:
-    """Whether values of a record type get a sort of their own. These are records that contain sequences or windows."""
+    """Whether values of a record type get a sort of their own.
+
+    These are records that contain sequences or windows.
+    """
     return isinstance(type_, RecordType) and any(
         isinstance(t, (SeqType, WindowType, SetType)) or is_interned(t) for _, t in type_.fields
     )
@@ -133,8 +145,8 @@ def is_interned(type_: Type) -> bool:
 class Universe:
     """The Z3 sorts for a protocol's sorts, enumerations, quorums and messages.
 
-    `order` lists the protocol's sorts from the highest to the lowest. Records that contain windows are above them all. The quorums of a
-    sort are just above that sort.
+    `order` lists the protocol's sorts from the highest to the lowest. Records that contain windows
+    are above them all. The quorums of a sort are just above that sort.
     """
 
     def __init__(self, protocol: ir.ProtocolIR, order: tuple[type, ...]) -> None:
@@ -166,7 +178,10 @@ class Universe:
             ]
 
     def quorum_sort(self, sort: SortType) -> z3.SortRef:
-        """The sort of the quorums of an unordered sort. The only assumption is that any two of them intersect."""
+        """The sort of the quorums of an unordered sort.
+
+        The only assumption is that any two of them intersect.
+        """
         name = self._beside_sorts(f"Quorum_{sort.name}")
         if name not in self._sorts:
             self._sorts[name] = z3.DeclareSort(name)
@@ -181,7 +196,10 @@ class Universe:
         return self._sorts[name]
 
     def _beside_sorts(self, name: str) -> str:
-        """A name for a sort of the encoding. Z3 would take a sort of the spec with this name for the same one."""
+        """A name for a sort of the encoding.
+
+        Z3 would take a sort of the spec with this name for the same one.
+        """
         return f"{name}!" if any(sort.name == name for sort in self.protocol.sorts) else name
 
     def in_quorum(self, sort: SortType, quorum: z3.ExprRef, element: z3.ExprRef) -> z3.BoolRef:
@@ -215,7 +233,10 @@ class Universe:
         return z3.Const(f"{sort.name}_0", self._sorts[sort.name])
 
     def height(self, type_: Type) -> int:
-        """The position of a type's scalars in the order of sorts. Enumerations and truth values are at the bottom."""
+        """The position of a type's scalars in the order of sorts.
+
+        Enumerations and truth values are at the bottom.
+        """
         match type_:
             case SortType(cls=cls):
                 return len(self.order) - self.order.index(cls)
@@ -228,7 +249,8 @@ class Universe:
     def names_from(self, first: int) -> Iterator[Iterator[int]]:
         """Number new constants from `first` on within the body, and as before after it.
 
-        The formulas built in the body must share no names with those built outside, or only names with numbers below `first`.
+        The formulas built in the body must share no names with those built outside, or only names
+        with numbers below `first`.
         """
         outer, self._counter = self._counter, itertools.count(first)
         try:

@@ -1,7 +1,9 @@
-"""Actions as symbolic paths. Each path has its conditions, and the state after it as a function of the state before.
+"""Actions as symbolic paths.
 
-Each updated variable is an expression over the state before the step. So there are no second copies of variables and no frame
-axioms. A path forks at `if`, at a local truth value and at `first`.
+Each path has its conditions, and the state after it as a function of the state before.
+
+Each updated variable is an expression over the state before the step. So there are no second copies
+of variables and no frame axioms. A path forks at `if`, at a local truth value and at `first`.
 """
 
 from __future__ import annotations
@@ -94,7 +96,9 @@ class Steps:
         return [path for start in starts for path in self.block(action.body, start)]
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
-        """A parameter as a constant of its domain, with one path for each shape that its value may have."""
+        """A parameter as a constant of its domain, with one path for each shape that its value may
+        have.
+        """
         if isinstance(binder.domain, ir.TypeDomain):
             yield path.fork().bind(binder.name, self._any_value(binder))
             return
@@ -135,7 +139,10 @@ class Steps:
         return self.effect(statement, path)
 
     def stays(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
-        """What follows if a statement does not pass the end of a sort. For a loop, this includes its body."""
+        """What follows if a statement does not pass the end of a sort.
+
+        For a loop, this includes its body.
+        """
         if isinstance(statement, ir.ForEach):
             return self.loop_stays(statement, frame, ground, surely=False)
         return self.formulas.holds(stays(statement), frame, True, ground)
@@ -143,7 +150,10 @@ class Steps:
     def loop_stays(
         self, loop: ir.ForEach, frame: Frame, ground: Ground, *, surely: bool
     ) -> z3.BoolRef:
-        """The condition that no iteration passes the end of a sort. `surely` is as in `sort_ends.stays`."""
+        """The condition that no iteration passes the end of a sort.
+
+        `surely` is as in `sort_ends.stays`.
+        """
         if not ir.may_leave_scope(loop):
             return TRUE
         binder, known = loop.binder, len(ground.facts)
@@ -175,7 +185,9 @@ class Steps:
         return fold_and(parts)
 
     def effect(self, statement: ir.Statement, path: Path) -> list[Path]:
-        """The paths through a statement, whether or not its own expressions pass the end of a sort."""
+        """The paths through a statement, whether or not its own expressions pass the end of
+        a sort.
+        """
         match statement:
             case ir.Require(condition=condition, rule=rule):
                 return (
@@ -227,7 +239,9 @@ class Steps:
 
     @staticmethod
     def _settled(value: Value, naming: Naming) -> Value:
-        """The value with names for its related elements, so that it means the same wherever it is used."""
+        """The value with names for its related elements, so that it means the same wherever it is
+        used.
+        """
         return Scalar(value.type, naming.term(value)) if isinstance(value, Related) else value
 
     def _let(self, name: str, value: ir.Expr, path: Path) -> list[Path]:
@@ -244,7 +258,9 @@ class Steps:
         return [path.bind(name, self._argument(value, path))]
 
     def _first(self, name: str, first: ir.First, path: Path) -> list[Path]:
-        """The paths of `first`: no candidate passes, or the path's candidate passes and no lower one does."""
+        """The paths of `first`: no candidate passes, or the path's candidate passes and no lower
+        one does.
+        """
         binder, type_ = first.binder, first.type
         assert isinstance(type_, OptionType) and isinstance(type_.of, SortType)
         formulas, frame = self.formulas, path.frame
@@ -326,7 +342,8 @@ class Steps:
         inner = frame
         for binder, key in zip(expr.binders, keys, strict=True):
             inner = inner.bind(binder.name, Scalar(binder.type, key))
-        # The keys may be bound. A name would then stand for one value, but there is one for each key.
+        # The keys may be bound. A name would then stand for one value, but there is one for each
+        # key.
         naming = Naming(self.universe, None)
         found = self.formulas.value(expr.value, inner, naming)
         if naming.open:
@@ -336,7 +353,9 @@ class Steps:
         return found
 
     def _for_each(self, binder: ir.Binder, body: tuple[ir.Statement, ...], path: Path) -> Path:
-        """All iterations of a loop at once: the body runs for one element, and each entry is read at its own key."""
+        """All iterations of a loop at once: the body runs for one element, and each entry is read
+        at its own key.
+        """
         universe = self.universe
         turn = universe.fresh(universe.sort(binder.type), binder.name)
         known = len(path.facts)
@@ -353,7 +372,9 @@ class Steps:
         return path.store({v: functools.partial(entry, v, p) for v, p in positions.items()})
 
     def _key_positions(self, body: tuple[ir.Statement, ...], name: str) -> dict[str, int]:
-        """For each variable that a loop's body changes: a position of its key that holds the loop's element in every change."""
+        """For each variable that a loop's body changes: a position of its key that holds the loop's
+        element in every change.
+        """
         found: dict[str, set[int]] = {}
         for item, own in accesses(body, frozenset({name})):
             if not isinstance(item, ir.Read):
@@ -361,7 +382,8 @@ class Steps:
                 if not found[item.variable]:
                     self.formulas.refuse(
                         item,
-                        f"a `for` that changes `{item.variable}`, but not with `{name}` at one position of the key,",
+                        f"a `for` that changes `{item.variable}`, but not with `{name}` at one "
+                        "position of the key,",
                     )
         return {variable: min(positions) for variable, positions in found.items()}
 

@@ -1,7 +1,8 @@
 """Symbolic values of variables, fields and expressions in the unbounded encoding.
 
-A value is a tree with Z3 terms at its leaves. A function may only lead downwards in the order of sorts. Any other value is *related*: a relation
-describes it, which holds for exactly one element. It gets a name only if a step needs one.
+A value is a tree with Z3 terms at its leaves. A function may only lead downwards in the order of
+sorts. Any other value is *related*: a relation describes it, which holds for exactly one element.
+It gets a name only if a step needs one.
 """
 
 from __future__ import annotations
@@ -42,7 +43,9 @@ from spec.language.types import (
 
 @dataclass(frozen=True)
 class Scalar:
-    """The term of an element of a sort or enumeration, of a truth value, or of an interned record."""
+    """The term of an element of a sort or enumeration, of a truth value, or of an
+    interned record.
+    """
 
     type: Type
     term: z3.ExprRef
@@ -80,12 +83,16 @@ class Record:
 
 
 Shape: TypeAlias = tuple[bool | int, ...]
-"""The finite parts of a type, in order: whether an option is None, truth values, members of enumerations."""
+"""The finite parts of a type, in order: whether an option is None, truth values, members of
+enumerations.
+"""
 
 
 @dataclass(frozen=True)
 class Members:
-    """A set as a characteristic relation: one relation for each shape of an element, over the element's columns."""
+    """A set as a characteristic relation: one relation for each shape of an element, over the
+    element's columns.
+    """
 
     type: SetType
     has: Callable[[Shape, tuple[z3.ExprRef, ...]], z3.BoolRef]
@@ -109,7 +116,9 @@ Value: TypeAlias = Scalar | Related | Optional | Record | Members | Entries
 
 
 def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
-    """The shapes of a set's elements, each with the sorts of its columns; an interned record is one column."""
+    """The shapes of a set's elements, each with the sorts of its columns; an interned record is one
+    column.
+    """
     match type_:
         case SortType():
             return [((), (type_,))]
@@ -126,7 +135,8 @@ def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
             return found
         case _:
             raise SpecError(
-                f"a {type_} within a set has no unbounded form; make it a field of a record, without an Option"
+                f"a {type_} within a set has no unbounded form; make it a field of a record, "
+                "without an Option"
             )
 
 
@@ -164,7 +174,10 @@ def _rebuild(
 
 
 def anything(universe: Universe, type_: Type) -> Value:
-    """An arbitrary value of a type, for places where any will do, such as the content of None. It is None or empty if it can be."""
+    """An arbitrary value of a type, for places where any will do, such as the content of None.
+
+    It is None or empty if it can be.
+    """
     match type_:
         case OptionType(of=of):
             return Optional(type_, TRUE, anything(universe, of))
@@ -290,10 +303,12 @@ def _always(keys: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
 
 
 class Signature:
-    """The functions and relations for a protocol's variables and for the fields of its interned records.
+    """The functions and relations for a protocol's variables and for the fields of its interned
+    records.
 
-    `axioms` has the facts that follow from the types in every state: related values are unique, and a window's last position is not before its
-    first. The existence of these values is assumed only if a step or a goal names one.
+    `axioms` has the facts that follow from the types in every state: related values are unique, and
+    a window's last position is not before its first. The existence of these values is assumed only
+    if a step or a goal names one.
     """
 
     def __init__(self, universe: Universe) -> None:
@@ -323,7 +338,10 @@ class Signature:
         heights: tuple[int, ...],
         exists: Presence = _always,
     ) -> Value:
-        """The value of a variable or field at its keys, where it exists. `heights` are the keys' positions in the order of sorts."""
+        """The value of a variable or field at its keys, where it exists.
+
+        `heights` are the keys' positions in the order of sorts.
+        """
         universe, sorts = self.universe, tuple(k.sort() for k in keys)
         match type_:
             case SortType() if keys and universe.height(type_) >= min(heights):
@@ -364,7 +382,10 @@ class Signature:
     def _relation(
         self, name: str, sorts: tuple[z3.SortRef, ...], type_: SortType
     ) -> z3.FuncDeclRef:
-        """The relation for a value that no function represents. An ordered sort has a second relation for the elements below the value."""
+        """The relation for a value that no function represents.
+
+        An ordered sort has a second relation for the elements below the value.
+        """
         if name not in self._declared:
             of = self.universe.sort(type_)
             relation = self._declare(name, (*sorts, of), z3.BoolSort())
@@ -420,7 +441,8 @@ class Signature:
         sorts, positions = tuple(k.sort() for k in keys), universe.sort(index)
         if keys and universe.height(index) >= min(heights):
             raise SpecError(
-                f"{universe.protocol.name}: `order` must name {index} after the sorts of the keys of `{name}`, whose entries are sequences"
+                f"{universe.protocol.name}: `order` must name {index} after the sorts of the keys "
+                f"of `{name}`, whose entries are sequences"
             )
         last = self._declare(f"{name}.last", sorts, positions)
         if isinstance(type_, WindowType) and f"{name}.after" not in self._declared:

@@ -23,7 +23,9 @@ from model_check.prove.wrong_steps import Confirmed, Question, confirm
 from spec.language import Protocol, ir
 
 _SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (1, 2, 2))
-"""For each cluster, the size of each sort with quorums, of other unordered sorts, and of ordered sorts."""
+"""For each cluster, the size of each sort with quorums, of other unordered sorts, and of ordered
+sorts.
+"""
 _PATIENCE = 30.0
 """The most seconds of the clock for one question in one cluster."""
 

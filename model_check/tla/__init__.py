@@ -1,12 +1,13 @@
 """Exports a protocol to TLA+, so that TLC can check it independently: `export`.
 
-The result is a readable module and a configuration for a scope. TLC must find the same number of distinct states as Ionian, and
-tests check that. Docstrings and comments of the spec go along.
+The result is a readable module and a configuration for a scope. TLC must find the same number of
+distinct states as Ionian, and tests check that. Docstrings and comments of the spec go along.
 
-A spec's statements run in order; a TLA+ action is one formula. `steps.py` therefore computes what each variable holds at the
-end, as an expression over the state before. Leaving the scope disables an action in Ionian, so `bounds.py` writes this
-condition as a guard. TLC evaluates conjunctions from the left, so an expression that has a value only under its guard stays
-behind that guard. Only names that TLA+ does not allow are rejected.
+A spec's statements run in order; a TLA+ action is one formula. `steps.py` therefore computes what
+each variable holds at the end, as an expression over the state before. Leaving the scope disables
+an action in Ionian, so `bounds.py` writes this condition as a guard. TLC evaluates conjunctions
+from the left, so an expression that has a value only under its guard stays behind that guard. Only
+names that TLA+ does not allow are rejected.
 
 Also in this folder:
 

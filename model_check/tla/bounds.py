@@ -1,7 +1,10 @@
-"""The conditions under which an expression stays within the scope. They become guards for `x + 1` and `append`.
+"""The conditions under which an expression stays within the scope.
 
-In CPython, `x + 1` beyond the last element, or a sequence beyond the greatest length, disables the action. The condition follows the order of
-evaluation, because an expression that is not evaluated cannot leave the scope.
+They become guards for `x + 1` and `append`.
+
+In CPython, `x + 1` beyond the last element, or a sequence beyond the greatest length, disables the
+action. The condition follows the order of evaluation, because an expression that is not evaluated
+cannot leave the scope.
 """
 
 from __future__ import annotations
@@ -20,7 +23,10 @@ if TYPE_CHECKING:
 
 
 def stays(translate: Translator, node: ir.Expr) -> Piece:
-    """The condition under which evaluating an expression stays within the scope. TRUE if it always does."""
+    """The condition under which evaluating an expression stays within the scope.
+
+    TRUE if it always does.
+    """
     if not ir.may_leave_scope(node):
         return tla.TRUE
     match node:
@@ -119,7 +125,9 @@ def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...
 def candidates(
     translate: Translator, node: ir.Quantifier | ir.First
 ) -> tuple[str, Piece, Piece, Piece]:
-    """Of the first binder of `all`, `any` or `first`: its name, its domain, whether an element stays within the scope, and whether it decides."""
+    """Of the first binder of `all`, `any` or `first`: its name, its domain, whether an element
+    stays within the scope, and whether it decides.
+    """
     binder, tests = _sought(node)
     with translate.scope():
         domain = translate.domain(binder.domain)

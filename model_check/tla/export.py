@@ -19,8 +19,9 @@ def export(
 ) -> tuple[str, str]:
     """The text of the module and of the configuration, for `<name>.tla` and `<name>.cfg`.
 
-    With `symmetry`, TLC counts states up to permutations of the elements of unordered sorts. With a refinement mapping, TLC checks that every
-    behaviour is one of the abstract protocol. `abstract_module` has the module of that one.
+    With `symmetry`, TLC counts states up to permutations of the elements of unordered sorts. With a
+    refinement mapping, TLC checks that every behaviour is one of the abstract protocol.
+    `abstract_module` has the module of that one.
 
     Raises SpecError if the protocol has a name that TLA+ does not allow.
     """
@@ -36,7 +37,10 @@ def export(
 
 
 def abstract_module(abstract: Protocol) -> str:
-    """The module of a protocol that another one refines. It has all history, because the mapping gives a value to each variable."""
+    """The module of a protocol that another one refines.
+
+    It has all history, because the mapping gives a value to each variable.
+    """
     return _module(Module(abstract), False, [])
 
 
@@ -97,11 +101,13 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
     scope = ", ".join(f"{name}={size}" for name, size in protocol.scope.sizes.items())
     lines = [f"{side}{title}{side}", *block(prose(found.doc)), "\\*"]
     lines.append(
-        f"\\* Written by `ionian export tla` from the executable specification; the configuration has the scope {scope}."
+        "\\* Written by `ionian export tla` from the executable specification; "
+        f"the configuration has the scope {scope}."
     )
     lines.append("\\* An action that would leave the scope is not enabled.")
     lines += [
-        f"\\* No property reads the history variable {name}. It is left out, so it ends no run at the edge of the scope."
+        f"\\* No property reads the history variable {name}. "
+        "It is left out, so it ends no run at the edge of the scope."
         for name in ignored
     ]
     lines += [
@@ -117,7 +123,10 @@ def _rule(title: str) -> str:
 
 
 def elements_of(module: Module) -> dict[str, list[str]]:
-    """The model values of each unordered sort: n1, n2, ... If the initials of two sorts are equal, the whole name is used."""
+    """The model values of each unordered sort: n1, n2, ...
+
+    If the initials of two sorts are equal, the whole name is used.
+    """
     sorts = [s for s in module.sorts if not s.ordered]
     initials = [s.name[0].lower() for s in sorts]
     stems = {
@@ -131,7 +140,9 @@ def elements_of(module: Module) -> dict[str, list[str]]:
 
 
 def permuted(module: Module) -> list[SortType]:
-    """The unordered sorts with more than one element whose quorum system treats all elements alike, so that TLC may permute them."""
+    """The unordered sorts with more than one element whose quorum system treats all elements alike,
+    so that TLC may permute them.
+    """
     context = module.protocol.context
     sorts = [s for s in module.sorts if not s.ordered and context.sizes[s.cls] > 1]
     return [s for s in sorts if symmetric(context.quorums[s.cls], context.sizes[s.cls])]
@@ -179,7 +190,9 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:
-    """Commented lines that a user can activate: constraints, and witnesses as properties that TLC should find violated."""
+    """Commented lines that a user can activate: constraints, and witnesses as properties that TLC
+    should find violated.
+    """
     lines = [f"\\* CONSTRAINT {c.name}" for c in protocol.of_kind("constraint")]
     lines += [
         f"\\* {'PROPERTY' if w.on_step else 'INVARIANT'} no_{w.name}"

@@ -1,6 +1,7 @@
 """Joins pieces of TLA+ text: parentheses by precedence, line breaks by width.
 
-A piece with several lines is always indented as a whole, so that the columns of conjunction lists stay aligned.
+A piece with several lines is always indented as a whole, so that the columns of conjunction lists
+stay aligned.
 """
 
 from __future__ import annotations
@@ -10,7 +11,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 WIDTH = 92
-"""The greatest length of a line in characters, without the indentation around the piece. Longer lines are broken."""
+"""The greatest length of a line in characters, without the indentation around the piece. Longer
+lines are broken.
+"""
 
 ATOM, POSTFIX, TIMES, PLUS, RANGE, SETS, RELATION, NOT, JUNCTION, IMPLIES, OPEN = (
     20,
@@ -55,7 +58,10 @@ class Piece:
 
 @dataclass(frozen=True)
 class Bullet:
-    """An item of a conjunction list with its comments. Without a piece, it has only the comments."""
+    """An item of a conjunction list with its comments.
+
+    Without a piece, it has only the comments.
+    """
 
     piece: Piece | None
     comments: tuple[str, ...] = ()
@@ -122,7 +128,9 @@ def implies(condition: Piece, conclusion: Piece) -> Piece:
 
 
 def junction(operator: str, items: Sequence[Piece]) -> Piece:
-    r"""`/\` or `\/` of pieces, on one line or as a list; constants that decide nothing are left out."""
+    r"""`/\` or `\/` of pieces, on one line or as a list; constants that decide nothing are left
+    out.
+    """
     neutral, deciding = (TRUE, FALSE) if operator == "/\\" else (FALSE, TRUE)
     flat: list[Piece] = []
     for item in items:
@@ -195,7 +203,10 @@ def let(definitions: Sequence[tuple[str, Piece]], body: Piece) -> Piece:
 
 
 def given(definitions: Sequence[tuple[str, Piece]], formula: Piece) -> Piece:
-    r"""A formula with local definitions: `\E name \in Once(value) : formula`. In an action, TLC would compute a `LET` again at each use."""
+    r"""A formula with local definitions: `\E name \in Once(value) : formula`.
+
+    In an action, TLC would compute a `LET` again at each use.
+    """
     heads = [
         line
         for name, value in definitions

@@ -1,13 +1,17 @@
-"""The operators that exported modules define if they use them: sequences with absolute positions, and small helpers."""
+"""The operators that exported modules define if they use them: sequences with absolute positions,
+and small helpers.
+"""
 
 from __future__ import annotations
 
 LIBRARY: dict[str, str] = {
-    "Once": r"""\* `\E x \in Once(e) : P` means `LET x == e IN P`. TLC then computes e once, and not at each use of x.
+    "Once": r"""\* `\E x \in Once(e) : P` means `LET x == e IN P`.
+\* TLC then computes e once, and not at each use of x.
 Once(e) == {TLCEval(e)}""",
     "Sequences": r"""\* Sequences over S of at most n entries.
 Sequences(S, n) == {s \in Seq(S) : Len(s) <= n}""",
-    "Slice": r"""\* The entries at positions after+1..last of a sequence, as a window: it keeps the positions of its entries.
+    "Slice": r"""\* The entries at positions after+1..last of a sequence, as a window:
+\* it keeps the positions of its entries.
 Slice(s, after, last) == [after |-> after, entries |-> SubSeq(s, after + 1, last)]""",
     "LastOf": r"""\* The last position of a window; equal to its `after` when there is no entry.
 LastOf(w) == w.after + Len(w.entries)""",
@@ -21,7 +25,8 @@ Splice(s, i, w) == SubSeq(s, 1, i - 1) \o SubSeq(w.entries, i - w.after, Len(w.e
 Extend(s, w) == s \o SubSeq(w.entries, Len(s) - w.after + 1, Len(w.entries))""",
     "Least": r"""\* The least element of a set of numbers, None where it is empty.
 Least(S) == IF S = {} THEN None ELSE CHOOSE x \in S : \A y \in S : x <= y""",
-    "FirstOf": r"""\* The set with only the first element of S, in TLC's order. Python's any(...) and all(...) look no further.
+    "FirstOf": r"""\* The set with only the first element of S, in TLC's order.
+\* Python's any(...) and all(...) look no further.
 FirstOf(S) == IF S = {} THEN {} ELSE {CHOOSE x \in S : TRUE}""",
     "Sum": r"""\* The sum of the values of a function.
 Sum(f) ==

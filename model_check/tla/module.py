@@ -1,4 +1,6 @@
-"""The parts of an exported module: constants, sorts, records, variables, operators, Init, actions, properties."""
+"""The parts of an exported module: constants, sorts, records, variables, operators, Init, actions,
+properties.
+"""
 
 from __future__ import annotations
 
@@ -33,9 +35,11 @@ _TEMPORAL = {"eventually": "<>", "infinitely_often": "[]<>", "eventually_always"
 
 
 class Module:
-    """Translates a protocol part by part, and collects the helpers and library operators that the parts use.
+    """Translates a protocol part by part, and collects the helpers and library operators that the
+    parts use.
 
-    With a refinement mapping, the module also contains an instance of the abstract protocol's module, and declares its constants.
+    With a refinement mapping, the module also contains an instance of the abstract protocol's
+    module, and declares its constants.
     """
 
     def __init__(self, protocol: Protocol, mapping: ir.Refinement | None = None) -> None:
@@ -184,7 +188,8 @@ class Module:
             lines += self._sort(sort) if sort.ordered else []
         for sort in self.quorum_sorts.values():
             if self.by_majority(sort):
-                majority = f"{{q \\in SUBSET {sort.name} : Cardinality(q) = (Cardinality({sort.name}) \\div 2) + 1}}"
+                size = f"(Cardinality({sort.name}) \\div 2) + 1"
+                majority = f"{{q \\in SUBSET {sort.name} : Cardinality(q) = {size}}}"
                 lines += [
                     "",
                     "\\* Any two majorities have a member in common.",
@@ -200,7 +205,8 @@ class Module:
                 lines += [
                     "",
                     *block(_doc(type_.cls)),
-                    f"{type_.name} == {{{', '.join(chr(34) + m + chr(34) for m in members_of(type_).values())}}}",
+                    f"{type_.name} == "
+                    f"{{{', '.join(chr(34) + m + chr(34) for m in members_of(type_).values())}}}",
                 ]
         for type_ in self.types:
             if isinstance(type_, RecordType):
@@ -225,7 +231,8 @@ class Module:
         last = greatest(sort).text
         note = (
             (
-                "Positions in sequences: 0 before the first entry, then those of entries, one after the last.",
+                "Positions in sequences: 0 before the first entry, then those of entries, "
+                "one after the last.",
             )
             if sort.position
             else ()
@@ -237,7 +244,10 @@ class Module:
         ]
 
     def library_text(self) -> list[str]:
-        """None, and the library operators in use. They come first, so that their parameters clash with no name of the spec."""
+        """None, and the library operators in use.
+
+        They come first, so that their parameters clash with no name of the spec.
+        """
         if any(isinstance(t, SeqType) for t in closure(self.types)):
             self._used.add("Sequences")
         none = ["\\* The absent value of an option.", "CONSTANT None"] if self.has_none else []
@@ -313,7 +323,9 @@ class Module:
         )
 
     def _ends(self) -> list[str]:
-        """The definition of the end, after those that it needs. Without it, TLC would report a deadlock where only the scope ends a behaviour.
+        """The definition of the end, after those that it needs.
+
+        Without it, TLC would report a deadlock where only the scope ends a behaviour.
 
         Empty if the protocol never ends.
         """
@@ -339,7 +351,8 @@ class Module:
         if not cases:
             return []
         said = (
-            "Nothing needs to happen here, or only the scope ends the behaviour. Any other state without a step is a deadlock.",
+            "Nothing needs to happen here, or only the scope ends the behaviour. "
+            "Any other state without a step is a deadlock.",
         )
         ended = tla.bulleted([Bullet(tla.junction("\\/", cases)), Bullet(atom("UNCHANGED vars"))])
         return [*texts, definition(_ENDED, [], ended, said)]
@@ -422,7 +435,8 @@ class Module:
         return translate.quantify("\\A", tuple(each), condition)
 
     def refinement(self) -> list[str]:
-        """An instance of the abstract module, and the property that every behaviour is one of the abstract protocol, with its name.
+        """An instance of the abstract module, and the property that every behaviour is one of the
+        abstract protocol, with its name.
 
         Empty without a mapping.
         """
@@ -430,7 +444,8 @@ class Module:
             return []
         target, translate = self.abstract.ir.name, Translator(self)
         values = [(name, translate(value)) for name, value in self.mapping.assignments]
-        # The abstract module defines majority quorums itself. All other constants have the same name in both modules.
+        # The abstract module defines majority quorums itself. All other constants have the same
+        # name in both modules.
         values += [
             (self.abstract.quorum(s), atom(self.quorum(s)))
             for s in self.abstract.quorum_sorts.values()

@@ -1,7 +1,10 @@
-"""Translates statements that run in order into one formula. For each variable, it gives the value after the step in terms of the state before.
+"""Translates statements that run in order into one formula.
 
-This is a small symbolic execution. A guard within a branch becomes an implication. A branch at the end of an action stays a branch
-(`IF ... THEN ... ELSE ...`, each side with its own effects). Any other branch is merged for each variable.
+For each variable, it gives the value after the step in terms of the state before.
+
+This is a small symbolic execution. A guard within a branch becomes an implication. A branch at the
+end of an action stays a branch (`IF ... THEN ... ELSE ...`, each side with its own effects). Any
+other branch is merged for each variable.
 """
 
 from __future__ import annotations
@@ -24,7 +27,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Held:
-    """The present value of a variable: a base, entries stored over it (the last one wins), and added elements."""
+    """The present value of a variable: a base, entries stored over it (the last one wins), and
+    added elements.
+    """
 
     base: Piece
     entries: tuple[tuple[tuple[Piece, ...], Piece], ...] = ()
@@ -122,7 +127,11 @@ class Stepper:
         return name
 
     def _define(self, wanted: str, value: Piece, comments: tuple[str, ...] = ()) -> Piece:
-        """Give a value a name. It is computed only in its branch, where it is defined. In a loop, the name is a function of the element."""
+        """Give a value a name.
+
+        It is computed only in its branch, where it is defined. In a loop, the name is a function of
+        the element.
+        """
         self.operators.library("Once")
         name = self.translate.new_name(wanted, lasting=True)
         value = tla.conditional(tla.conjunction(*self.conditions), value, tla.FALSE)
@@ -142,7 +151,10 @@ class Stepper:
     # --- statements
 
     def run(self, body: tuple[ir.Statement, ...], last: bool = True) -> Path:
-        """Run statements. If they are the `last` of the action, a branch at their end stays a branch."""
+        """Run statements.
+
+        If they are the `last` of the action, a branch at their end stays a branch.
+        """
         for i, statement in enumerate(body):
             self._statement(statement, last and i == len(body) - 1)
         if last:
@@ -204,7 +216,8 @@ class Stepper:
             self._guard(
                 None,
                 (
-                    f'Without the rule "{dict(self.protocol.ir.rules)[statement.rule]}": no guard here.',
+                    f'Without the rule "{dict(self.protocol.ir.rules)[statement.rule]}": '
+                    "no guard here.",
                 ),
             )
             return
@@ -296,7 +309,9 @@ class Stepper:
         self.path = path
 
     def _merge(self, condition: Piece, statement: ir.If) -> None:
-        """Translate a branch with statements after it: each variable's value depends on the condition."""
+        """Translate a branch with statements after it: each variable's value depends on the
+        condition.
+        """
         if not self.translate.cheap(condition):
             condition = self._define("taken", condition)
         names = dict(self.translate.bound)
@@ -329,7 +344,10 @@ class Stepper:
     # --- loops
 
     def _for(self, statement: ir.ForEach) -> None:
-        """Run a loop's body for all elements at once. This is possible because its iterations change different entries."""
+        """Run a loop's body for all elements at once.
+
+        This is possible because its iterations change different entries.
+        """
         uses = list(accesses(statement.body, frozenset({statement.binder.name})))
         for variable in sorted({item.variable for item, _ in uses}):
             self._named(variable, self.state[variable])
@@ -354,7 +372,9 @@ class Stepper:
             self.state[variable] = Held(value, comments=after[variable].comments)
 
     def _keys(self, variable: str, given: dict[int, str]) -> tuple[list[Piece], list[Piece]]:
-        """Names for the keys of a variable, new ones unless they are given by position; and the same with their domains."""
+        """Names for the keys of a variable, new ones unless they are given by position; and the
+        same with their domains.
+        """
         sorts = self.protocol.ir.variable(variable).keys
         names = [
             given.get(i) or self.translate.new_name(sort.name[0].lower(), lasting=True)
@@ -365,7 +385,11 @@ class Stepper:
         ]
 
     def _entries(self, variable: str, held: Held, element: str, position: int) -> Piece:
-        """A map after a loop. Each iteration owns the entries with its element at one position of the key, and leaves the map `held`."""
+        """A map after a loop.
+
+        Each iteration owns the entries with its element at one position of the key, and leaves the
+        map `held`.
+        """
         keys, bounds = self._keys(variable, {position: element})
         value = tla.at(held.base, keys)
         for at, stored in held.entries:
@@ -380,7 +404,10 @@ class Stepper:
     def _members(
         self, change: ir.Store | ir.Insert | ir.Remove, before: Piece, held: Held, element: Piece
     ) -> Piece:
-        """A set, or a map of sets, after a loop that only adds members or only removes some. One iteration leaves the value `held`."""
+        """A set, or a map of sets, after a loop that only adds members or only removes some.
+
+        One iteration leaves the value `held`.
+        """
         if held.base == before and held.added:
             return reduce(
                 lambda union, member: tla.infix(
@@ -404,7 +431,10 @@ class Stepper:
 def formula(
     path: Path, changed: tuple[str, ...], prime: str = "'", rest: tuple[str, ...] = ()
 ) -> Piece:
-    """A path as a conjunction. It gives each variable in `changed` a value. No path changes the variables in `rest`."""
+    """A path as a conjunction.
+
+    It gives each variable in `changed` a value. No path changes the variables in `rest`.
+    """
     bullets: list[Bullet] = []
     for i, item in enumerate(path.items):
         if isinstance(item, Bullet):
@@ -431,7 +461,9 @@ def formula(
 
 
 def leaving(path: Path) -> Piece:
-    """The condition under which a step would leave the scope: the guards before that place are true, and the limit is passed. FALSE if it never does."""
+    """The condition under which a step would leave the scope: the guards before that place are
+    true, and the limit is passed. FALSE if it never does.
+    """
     found = tla.FALSE
     if path.branch is not None:
         condition, then, otherwise, _ = path.branch

@@ -34,7 +34,10 @@ def mentioned(protocol: ir.ProtocolIR) -> list[Type]:
 
 
 def members_of(type_: EnumType) -> dict[str, str]:
-    """The TLA+ string for each member of an enumeration. It is in lower case, as in reports, unless two members would then be equal."""
+    """The TLA+ string for each member of an enumeration.
+
+    It is in lower case, as in reports, unless two members would then be equal.
+    """
     lower = [m.lower() for m in type_.members]
     return dict(
         zip(type_.members, lower if len(set(lower)) == len(lower) else type_.members, strict=True)

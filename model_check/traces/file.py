@@ -18,7 +18,10 @@ T = TypeVar("T")
 
 
 def json_object(line: int, source: str) -> dict[str, Any]:
-    """The JSON object of a line. Raises BadLine if there is none, if a key appears twice, or if a number is NaN or infinite."""
+    """The JSON object of a line.
+
+    Raises BadLine if there is none, if a key appears twice, or if a number is NaN or infinite.
+    """
     try:
         found = strict_json(line, source)
     except (ValueError, RecursionError):
@@ -29,7 +32,11 @@ def json_object(line: int, source: str) -> dict[str, Any]:
 
 
 def field(line: int, found: Mapping[str, Any], name: str, kind: type[T], where: str = "") -> T:
-    """A field of a given type. Raises BadLine if it is missing or has another type. For a list, null is the empty list, as Go writes a nil slice."""
+    """A field of a given type.
+
+    Raises BadLine if it is missing or has another type. For a list, null is the empty list, as Go
+    writes a nil slice.
+    """
     value = found.get(name)
     if type(value) is kind:
         return value

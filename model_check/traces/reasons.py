@@ -23,7 +23,8 @@ class Reason(NamedTuple):
     rule: str
 
 
-# In these, `message` is the message that the node handled: `this append_entries` in a trace, `this AppendEntries` in a run.
+# In these, `message` is the message that the node handled: `this append_entries` in a trace,
+# `this AppendEntries` in a run.
 
 
 def deletes_without_conflict(name: str, first: int, last: int, message: str) -> Reason:
@@ -132,20 +133,27 @@ def without_majority(
     old_voters: Sequence[str],
     of: str = "voters",
 ) -> Reason:
-    """`a must not DEED: it HAS only 2 of 5 voters (a and b), and a majority is 3`. In a joint configuration, the old voters may be the ones that lack."""
+    """`a must not DEED: it HAS only 2 of 5 voters (a and b), and a majority is 3`.
+
+    In a joint configuration, the old voters may be the ones that lack.
+    """
     named = [name for name in voters if name in supporters]
     if 2 * len(named) > len(voters):
         rule, voters, of = "a joint configuration needs both majorities", old_voters, "old voters"
         named = [name for name in voters if name in supporters]
     who = f" ({listed(named)})" if named else ""
     return Reason(
-        f"{deed}: it {has} only {len(named)} of {len(voters)} {of}{who}, and a majority is {len(voters) // 2 + 1}",
+        f"{deed}: it {has} only {len(named)} of {len(voters)} {of}{who}, and a majority is "
+        f"{len(voters) // 2 + 1}",
         NAMED[rule],
     )
 
 
 def wrong_fields(message: str, differences: Sequence[tuple[str, Any, Any]]) -> str:
-    """`a's vote_reply to b has term 1; it must have term 2`. Each difference is a field, its right value and its actual value."""
+    """`a's vote_reply to b has term 1; it must have term 2`.
+
+    Each difference is a field, its right value and its actual value.
+    """
     must, has = two_values(differences)
     return f"{message} has {has}; it must have {must}"
 

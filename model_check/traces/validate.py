@@ -1,4 +1,6 @@
-"""Checks a trace file: detects its format, reads it, and compares it with the spec for that format."""
+"""Checks a trace file: detects its format, reads it, and compares it with the spec for
+that format.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +32,11 @@ from model_check.traces.monitor.rules import PROPERTIES, MonitorReport
 from model_check.traces.short_logs import STRETCH, Shortening
 from model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
 
-_NO_TRACE = f"{NO_HEADER}\nNo events were found. Is this a trace of etcd's library? Then build it with `-tags with_tla`."
+_NO_TRACE = (
+    f"{NO_HEADER}\n"
+    "No events were found. Is this a trace of etcd's library? Then build it with "
+    "`-tags with_tla`."
+)
 
 
 def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
@@ -87,7 +93,8 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     header, monitor = trace.header, LineMonitor(trace.header)
     from model_check.traces.ionian.checker import TraceChecker  # noqa: PLC0415  # as above
 
-    # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is read.
+    # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is
+    # read.
     real = [] if begins_empty(header, trace) else list(monitor.watching(trace))
     spans = [*set(short_logs.spans_of_lines(real))]
 
@@ -171,7 +178,8 @@ def _witnessed(
 ) -> Result:
     """A validator's result with the monitor's report. `numbers` are the line numbers of all events.
 
-    If both find a fault, the earlier line stands. Usually that is the validator's, which names the cause.
+    If both find a fault, the earlier line stands. Usually that is the validator's, which names the
+    cause.
     """
     result = replace(result, monitor=report)
     if not report.findings:
@@ -209,10 +217,13 @@ def _rare_collections() -> Iterator[None]:
 def check_trace(
     path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False
 ) -> Result:
-    """Check a trace file, or standard input if the path is `-`. Without a format name, the contents decide. Raises InputError if it cannot be read.
+    """Check a trace file, or standard input if the path is `-`.
 
-    With `most_steps`, the result also has the last steps of the spec for the valid lines, at most this many. With `goes_on`, the check takes an
-    invalid line as given and goes on, and the result has all invalid lines.
+    Without a format name, the contents decide. Raises InputError if it cannot be read.
+
+    With `most_steps`, the result also has the last steps of the spec for the valid lines, at most
+    this many. With `goes_on`, the check takes an invalid line as given and goes on, and the result
+    has all invalid lines.
     """
     began = time.monotonic()
     with at_its_place(path), readable(path) as file, _rare_collections():

@@ -31,7 +31,8 @@ class TraceMismatch(Exception):
 
     Attributes:
         action: The nearest step of the spec.
-        conjunct: The condition that fails: a part of that step's guard, or a field of the line with its value in the spec.
+        conjunct: The condition that fails: a part of that step's guard, or a field of the line with
+            its value in the spec.
         why: What the node did wrong, in a sentence.
         place: The guard's place, `file:line`; empty if a field of the line is wrong.
         rule: The rule of Raft with its section; empty if none is known.
@@ -59,7 +60,8 @@ class InvalidLine:
         node: The node of the line, as the trace names it.
         reason: Why the line is invalid.
         state: The node's state before the line, in the trace's terms.
-        presumed: Whether the verdict rests on the heuristic that skips other explanations of earlier lines.
+        presumed: Whether the verdict rests on the heuristic that skips other explanations of
+            earlier lines.
     """
 
     line: int
@@ -74,7 +76,10 @@ Findings = tuple[Verdict, int, InvalidLine | None]
 
 
 def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[InvalidLine]]:
-    """Groups of lines with the same reason, apart from nodes and numbers. The kind that appears first comes first."""
+    """Groups of lines with the same reason, apart from nodes and numbers.
+
+    The kind that appears first comes first.
+    """
     varies = re.compile(
         "|".join(
             [*(rf"\b{re.escape(name)}\b" for name in nodes), r"\[.*\]", r"\d+", r"entries # to #"]
@@ -95,8 +100,10 @@ class Result(Judged):
 
     Attributes:
         events: The number of events in the file.
-        valid_events: The number of events before the invalid line; all events if the trace is valid.
-        cut_off_line: The number of an incomplete last line, which is not checked; None if there is none.
+        valid_events: The number of events before the invalid line; all events if the trace is
+            valid.
+        cut_off_line: The number of an incomplete last line, which is not checked; None if there is
+            none.
         behaviour: The last steps of the spec for the valid lines, if requested.
         nodes: The names of the nodes in the trace, in the spec's order.
         invalid_lines: All invalid lines, if the check went on after the first one.

@@ -67,7 +67,9 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("counts")
     def counts_are_near(self) -> bool:
-        """The configuration of a count is near every place from the old commit point to the counted entry."""
+        """The configuration of a count is near every place from the old commit point to the counted
+        entry.
+        """
         return all(
             self.near(self.leader_log[x.term], b, self.counted_in(x))
             for x in self.counts
@@ -77,7 +79,9 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("counts")
     def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged a counted entry. If the leader is a part of it, it cannot lose the entry."""
+        """A quorum has acknowledged a counted entry. If the leader is a part of it, it cannot lose
+        the entry.
+        """
         return all(
             self.decides(
                 Set(
@@ -354,7 +358,9 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("commitment")
     def counted_entries_are_intact(self) -> bool:
-        """An entry that a leader may count has no spoiler. The `<=` makes the prover give the spoiler a name."""
+        """An entry that a leader may count has no spoiler. The `<=` makes the prover give the
+        spoiler a name.
+        """
         return all(
             self.spoiler[t, i] == 0 and self.spoiler[t, i] <= t
             for n in Node

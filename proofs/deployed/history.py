@@ -140,7 +140,9 @@ class DeployedHistory(RaftProof, DeployedRaft):
         )
 
     def pass_on(self, n: Node, last: Index) -> None:
-        """Begin the log of a term without a leader. Whoever wins it will have these committed entries."""
+        """Begin the log of a term without a leader. Whoever wins it will have these committed
+        entries.
+        """
         if not self.started(self.current_term[n]):
             self.leader_log[self.current_term[n]] = self.leader_log[self.current_term[n]].extend(
                 self.log[n].window(Index(0), last)
@@ -184,7 +186,9 @@ class DeployedHistory(RaftProof, DeployedRaft):
         return self.configuration_from(self.term_in(log, i), i)
 
     def point_is_older(self, t: Term) -> bool:
-        """Always true. In a goal, it makes the prover give a name to the term of the entry at a commit point."""
+        """Always true. In a goal, it makes the prover give a name to the term of the entry at a
+        commit point.
+        """
         return (
             self.commit_point[t].index == 0 or self.committed[self.commit_point[t].index].term <= t
         )

@@ -1,4 +1,6 @@
-"""The properties of etcd's Raft: what must hold, what must be possible, and what bounds a search."""
+"""The properties of etcd's Raft: what must hold, what must be possible, and what bounds
+a search.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +10,9 @@ from spec.language import Scope, Set, action_property, constraint, invariant, la
 
 
 class EtcdRaft(EtcdReplication):
-    """Raft as etcd's library implements it, with membership changes, snapshots and writes to disk."""
+    """Raft as etcd's library implements it, with membership changes, snapshots and writes
+    to disk.
+    """
 
     # One node by itself: with several, a search ends only within bounds.
     default_scope = Scope(node=1, term=2, index=2, slot=1)
@@ -22,7 +26,9 @@ class EtcdRaft(EtcdReplication):
 
     @invariant
     def log_matching(self) -> bool:
-        """If two logs have an entry with the same index and term, they are identical up to that index."""
+        """If two logs have an entry with the same index and term, they are identical up to that
+        index.
+        """
         return all(
             self.log[n][j] == self.log[p][j]
             for n in Node
@@ -179,7 +185,8 @@ class EtcdRaft(EtcdReplication):
         """A follower restores a snapshot."""
         return any(self.log[n].last < after.compacted[n] for n in Node)
 
-    # --- Bounds on a search: each may hide violations and is in force only where the command line names it
+    # --- Bounds on a search: each may hide violations and is in force only where the command line
+    # names it
 
     @constraint
     def no_changes(self) -> bool:
@@ -251,12 +258,16 @@ class EtcdRaft(EtcdReplication):
         )
 
     def is_busy(self, n: Node) -> bool:
-        """Whether node n is in the middle of something, or has made messages that it has not sent."""
+        """Whether node n is in the middle of something, or has made messages that it has
+        not sent.
+        """
         return not self.idle(n) or any(m.source == n for m in self.queued)
 
     # --- In a counterexample
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed; F = follower, P = pre-candidate, C = candidate."""
+        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed; F = follower, P =
+        pre-candidate, C = candidate.
+        """
         return f"{self.role[n].name[0]}{self.term[n]} {self.log[n].last} c{self.commit[n]}"

@@ -13,11 +13,15 @@ class Node(Sort):
 
 
 class Slot(Ordered, zero=True):
-    """A place in a node's queue of writes: 0 is what its disk holds, 1 the write that comes next."""
+    """A place in a node's queue of writes: 0 is what its disk holds, 1 the write that
+    comes next.
+    """
 
 
 class Role(Enum):
-    """What a node is in its term; a pre-candidate asks whether it would win before it begins a term (section 9.6)."""
+    """What a node is in its term; a pre-candidate asks whether it would win before it begins a term
+    (section 9.6).
+    """
 
     FOLLOWER = 0
     PRE_CANDIDATE = 1
@@ -38,7 +42,9 @@ class Kind(Enum):
 
 
 class Progress(Enum):
-    """How a leader sends entries to a member: one AppendEntries at a time, many, or none because it needs a snapshot."""
+    """How a leader sends entries to a member: one AppendEntries at a time, many, or none because it
+    needs a snapshot.
+    """
 
     PROBE = 0
     REPLICATE = 1
@@ -47,7 +53,9 @@ class Progress(Enum):
 
 @record
 class Config:
-    """Who is a member (section 4.1): voters, of a joint configuration also those before it (section 4.3), and learners."""
+    """Who is a member (section 4.1): voters, of a joint configuration also those before it
+    (section 4.3), and learners.
+    """
 
     incoming: Set[Node]
     outgoing: Set[Node]
@@ -57,7 +65,9 @@ class Config:
 
 @record
 class Change:
-    """A change of the members: who is to be a voter, a learner, none of them; by way of a joint configuration, or out of one."""
+    """A change of the members: who is to be a voter, a learner, none of them; by way of a joint
+    configuration, or out of one.
+    """
 
     voters: Set[Node]
     learners: Set[Node]
@@ -76,7 +86,9 @@ class Entry:
 
 @record
 class Message:
-    """A message, with the fields of the library's; entries keep their positions, and a snapshot is all the entries that it stands for."""
+    """A message, with the fields of the library's; entries keep their positions, and a snapshot is
+    all the entries that it stands for.
+    """
 
     kind: Kind
     term: Term
@@ -100,7 +112,9 @@ class Held:
 
 @record
 class Disk:
-    """What a node must not forget in a crash, for its answers promise it, and where its log begins."""
+    """What a node must not forget in a crash, for its answers promise it, and where its
+    log begins.
+    """
 
     term: Term
     vote: Option[Node]
@@ -119,7 +133,9 @@ class Write:
 
 @record
 class KnownCommit:
-    """A commit index that a node has handed over with the write in that place of its queue, or after it; it is not waited for."""
+    """A commit index that a node has handed over with the write in that place of its queue, or
+    after it; it is not waited for.
+    """
 
     node: Node
     slot: Slot

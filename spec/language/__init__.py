@@ -1,30 +1,34 @@
 """The spec language: everything that a protocol's module imports.
 
-A spec is an ordinary Python class. `Protocol.successors` runs its methods under CPython, and this defines what the spec means.
-When the class is defined, the parser also turns its source into a typed intermediate representation (`ir/`), which all
-engines read. What lies outside the language is rejected there, with file, line, column and what to write instead.
+A spec is an ordinary Python class. `Protocol.successors` runs its methods under CPython, and this
+defines what the spec means. When the class is defined, the parser also turns its source into a
+typed intermediate representation (`ir/`), which all engines read. What lies outside the language is
+rejected there, with file, line, column and what to write instead.
 
 Engines rest on these rules:
 
-- **Leaving the scope disables the action.** `x + 1` at the greatest element and `append` to a full sequence do. So every state
-  space is finite without constraints. Properties may use neither, so none can hide a state.
-- **An expression without a value is an error of the spec**: a field of None, a read past the end, `x - 1` at 0. CPython would
-  pass None on in silence where it is stored, put into a record or given to a helper. There the parser asks for a guard
-  (`narrowing.py`).
-- **A step is atomic and sequential.** Statements see what earlier ones have stored. A guard that fails anywhere undoes the
-  whole step.
-- **Evaluation follows the text**, and the IR keeps its order. Places in the source are for messages only; no engine decides by
-  them.
-- **Elements are visited in one order** (`sort_key`). So all engines number the steps of a state alike, and a list of positions
-  is a complete counterexample.
-- **The iterations of a `for` do not interact** (`order_dependent`). If one could see or undo what another does, their order would
-  matter, and elements that symmetry treats as interchangeable would differ.
-- **History variables exist for properties.** No guard and no other variable may read them. They record what happened and cannot
-  change what can happen.
-- **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the abstract state stays the same, or
-  takes a step of the abstract protocol.
+- **Leaving the scope disables the action.** `x + 1` at the greatest element and `append` to a full
+  sequence do. So every state space is finite without constraints. Properties may use neither, so
+  none can hide a state.
+- **An expression without a value is an error of the spec**: a field of None, a read past the end,
+  `x - 1` at 0. CPython would pass None on in silence where it is stored, put into a record or given
+  to a helper. There the parser asks for a guard (`narrowing.py`).
+- **A step is atomic and sequential.** Statements see what earlier ones have stored. A guard that
+  fails anywhere undoes the whole step.
+- **Evaluation follows the text**, and the IR keeps its order. Places in the source are for messages
+  only; no engine decides by them.
+- **Elements are visited in one order** (`sort_key`). So all engines number the steps of a state
+  alike, and a list of positions is a complete counterexample.
+- **The iterations of a `for` do not interact** (`order_dependent`). If one could see or undo what
+  another does, their order would matter, and elements that symmetry treats as interchangeable would
+  differ.
+- **History variables exist for properties.** No guard and no other variable may read them. They
+  record what happened and cannot change what can happen.
+- **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the
+  abstract state stays the same, or takes a step of the abstract protocol.
 
-Values are immutable. Records keep their hash, because a message is looked up far more often than it is made.
+Values are immutable. Records keep their hash, because a message is looked up far more often than it
+is made.
 
 Also in this folder:
 

@@ -44,7 +44,10 @@ _FAULTS: dict[Any, str] = {
     values.Duplicating: "duplication",
     values.Reordering: "reordering",
 }
-_CHANNELS = "Channels[Node, Message] for a channel to each node, or Channels[tuple[Node, Node], Message] for one from each node to each"
+_CHANNELS = (
+    "Channels[Node, Message] for a channel to each node, or Channels[tuple[Node, Node], "
+    "Message] for one from each node to each"
+)
 
 
 def is_constant(source: Source, node: ast.expr) -> bool:
@@ -58,7 +61,9 @@ def declares_switch(source: Source, node: ast.expr) -> bool:
 
 
 def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str, ...]]:
-    """A variable's kind (persistent, volatile, history), its type, and the faults of its channels."""
+    """A variable's kind (persistent, volatile, history), its type, and the faults of
+    its channels.
+    """
     kind, faults = "persistent", set()
     if isinstance(node, ast.Subscript) and (head := _resolve(source, node.value)) in _KINDS:
         kind, node = _KINDS[head], node.slice
@@ -111,7 +116,9 @@ def read_type(source: Source, node: ast.expr) -> Type:
 
 
 def read_value_type(source: Source, node: ast.expr) -> Type:
-    """The type of a helper's parameter or result: a variable's type, or `int` for a plain number."""
+    """The type of a helper's parameter or result: a variable's type, or `int` for a
+    plain number.
+    """
     return (
         INT
         if isinstance(node, ast.Name) and _resolve(source, node) is int
@@ -135,7 +142,10 @@ def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
 
 
 def _part(source: Source, node: ast.expr) -> Type:
-    """A type within another one. A set is allowed there only if each possible member can have a bit of its own."""
+    """A type within another one.
+
+    A set is allowed there only if each possible member can have a bit of its own.
+    """
     found = read_type(source, node)
     if isinstance(found, SetType) and not (
         isinstance(found.of, (SortType, EnumType)) or found.of == BOOL
@@ -251,13 +261,15 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
         source.error(
             node,
             f"`{cls.__name__}` has no bound",
-            "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, use `Constant`",
+            "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, "
+            "use `Constant`",
         )
     if cls is str:
         source.error(
             node,
             "`str` has no bound",
-            "declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has",
+            "declare an enumeration, or `class Value(Sort)`; "
+            "the scope sets how many elements it has",
         )
     if cls in _INSTEAD:
         _refuse(source, node, f"use {_INSTEAD[cls]}")

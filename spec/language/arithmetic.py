@@ -1,6 +1,8 @@
-"""Parses unary and binary operators, and plain numbers: `self.term[n] + 2`, `a | b`, `len(votes)`, `sum(...)`.
+"""Parses unary and binary operators, and plain numbers: `self.term[n] + 2`, `a | b`, `len(votes)`,
+`sum(...)`.
 
-An element plus a number is an element: an action may leave the scope with it. A number plus an element is a number, which has no bound.
+An element plus a number is an element: an action may leave the scope with it. A number plus an
+element is a number, which has no bound.
 """
 
 from __future__ import annotations
@@ -65,7 +67,8 @@ class Arithmetic(Binders):
         if not isinstance(left.type, SetType):
             self.source.error(
                 node,
-                f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type {left.type}",
+                f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type "
+                f"{left.type}",
                 REFERENCE,
             )
         return ir.SetOperation(
@@ -109,7 +112,10 @@ class Arithmetic(Binders):
         if isinstance(by, ir.Const) and by.value == 1:
             found = ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
         if not self.env.in_action and ir.may_leave_scope(found) and not ir.may_leave_scope(of, by):
-            instead = f"write int({ast.unparse(node.left)}) {operator} {in_sum(node.right)}, a plain number without a bound"
+            instead = (
+                f"write int({ast.unparse(node.left)}) {operator} {in_sum(node.right)}, "
+                "a plain number without a bound"
+            )
             self.source.error(
                 node,
                 f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope",
@@ -129,7 +135,8 @@ class Arithmetic(Binders):
             self.source.error(
                 node.right,
                 f"the divisor `{text}` may be 0",
-                "divide by a positive number that is written out, by a constant of the module, or by len(Node)",
+                "divide by a positive number that is written out, by a constant of the module, "
+                "or by len(Node)",
             )
         if (
             isinstance(left, (ir.Neighbour, ir.Shift))
@@ -140,7 +147,10 @@ class Arithmetic(Binders):
             text = f"(int({ast.unparse(inner.left)}) {sign} {in_sum(inner.right)})"
             instead = f"write {text}, a plain number without a bound"
             if expected == left.type:
-                instead = f"write {expected}(0) + {text} {_ARITHMETIC[type(node.op)]} {ast.unparse(node.right)}"
+                instead = (
+                    f"write {expected}(0) + {text} {_ARITHMETIC[type(node.op)]} "
+                    f"{ast.unparse(node.right)}"
+                )
             if (
                 isinstance(left, ir.Neighbour)
                 and isinstance(node.op, ast.Mod)
@@ -149,7 +159,8 @@ class Arithmetic(Binders):
                 instead = f"write next_in_ring({ast.unparse(inner.left)})"
             self.source.error(
                 node.left,
-                f"`{ast.unparse(inner)}` leaves the scope after the last element, before the division",
+                f"`{ast.unparse(inner)}` leaves the scope after the last element, "
+                "before the division",
                 instead,
             )
 

@@ -52,7 +52,9 @@ class Binders(Comparisons):
     # --- binders
 
     def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
-        """Bind the variables of `for ... in ... if ...` in the innermost part of the environment."""
+        """Bind the variables of `for ... in ... if ...` in the innermost part of
+        the environment.
+        """
         found: list[ir.Binder] = []
         for generator in generators:
             *outer, last = self._targets(generator)
@@ -118,7 +120,8 @@ class Binders(Comparisons):
                     self.source.error(
                         node,
                         f"`{of}` is not a sort",
-                        "write subsets(Node), and filter them: `for q in subsets(Node) if q <= self.members`",
+                        "write subsets(Node), and filter them: "
+                        "`for q in subsets(Node) if q <= self.members`",
                     )
                 return ir.SubsetDomain(of), SetType(of)
             if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":

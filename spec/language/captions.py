@@ -1,7 +1,7 @@
 """How a spec words its own runs: the caption of an action, `@action("{n} times out")`.
 
-A caption is the text of an f-string over the action's arguments and `self`, the state after the step. It is for people only:
-no engine reads it.
+A caption is the text of an f-string over the action's arguments and `self`, the state after the
+step. It is for people only: no engine reads it.
 """
 
 from __future__ import annotations
@@ -21,7 +21,9 @@ _INSTEAD = 'write the text of an f-string: @action("{n} times out")'
 
 
 def read_caption(source: Source, tree: ast.FunctionDef) -> str:
-    """The caption in an action's decorator, empty if it has none; SpecError where it is not the text of an f-string over what the action knows."""
+    """The caption in an action's decorator, empty if it has none; SpecError where it is not the
+    text of an f-string over what the action knows.
+    """
     match tree.decorator_list:
         case [ast.Call(args=[ast.Constant(value=str() as text)], keywords=[]) as decorator]:
             _check(source, tree, decorator, text)

@@ -1,6 +1,8 @@
-"""The faults of channels: `Lossy`, `Duplicating` and `Reordering` each add an action to the protocol.
+"""The faults of channels: `Lossy`, `Duplicating` and `Reordering` each add an action to the
+protocol.
 
-These actions are written in the spec language. CPython runs them and the parser reads them like all others, so no engine knows of channels.
+These actions are written in the spec language. CPython runs them and the parser reads them like all
+others, so no engine knows of channels.
 """
 
 from __future__ import annotations
@@ -35,13 +37,17 @@ def duplicate_{name}(self, {parameters}, i: ChannelSlot) -> None:
 def reorder_{name}(self, {parameters}, i: ChannelSlot) -> None:
     """Message i of a channel overtakes all before it."""
     require(2 <= i <= len({channel}) and {channel}[i] != {channel}.head)
-    {channel} = {channel}.part(i, i) + {channel}.part(1, i - 1) + {channel}.part(i + 1, {channel}.last)
+    {channel} = {channel}.part(i, i) + {channel}.part(1, i - 1) + {channel}.part(i + 1, \
+{channel}.last)
 ''',
 }
 
 
 def add_faults(cls: type, variable: ir.Variable) -> Iterator[Definition]:
-    """Give a protocol class one action for each fault of a variable's channels. Yields their definitions, for the parser."""
+    """Give a protocol class one action for each fault of a variable's channels.
+
+    Yields their definitions, for the parser.
+    """
     keys = ["sender", "receiver"][-len(variable.keys) :]
     sorts = {key.title(): type_.cls for key, type_ in zip(keys, variable.keys, strict=True)}
     names = {
@@ -66,7 +72,8 @@ def add_faults(cls: type, variable: ir.Variable) -> Iterator[Definition]:
             if tree.name in vars(owner) and not is_generated(vars(owner)[tree.name]):
                 place = class_text(owner).place_of(tree.name)
                 raise place.error(
-                    f"a fault of `{variable.name}` already has the name `{tree.name}`; choose another name"
+                    f"a fault of `{variable.name}` already has the name `{tree.name}`; "
+                    "choose another name"
                 )
         setattr(cls, tree.name, generated(names[tree.name]))
         definition = read_function(names[tree.name], tree.name)

@@ -1,4 +1,6 @@
-"""Checks of a whole protocol beyond types: variables have initial values, and history variables influence nothing."""
+"""Checks of a whole protocol beyond types: variables have initial values, and history variables
+influence nothing.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +18,8 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
         if isinstance(item, ir.Read):
             if protocol.variable(item.variable).channels:
                 raise item.place.error(
-                    f"`init` cannot use the channels `{item.variable}`, which are empty at first; send in an action"
+                    f"`init` cannot use the channels `{item.variable}`, which are empty at first; "
+                    "send in an action"
                 )
             raise item.place.error(
                 f"`init` cannot read `self.{item.variable}`; write the initial value itself"
@@ -33,7 +36,8 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
             for binder in action.parameters:
                 if found := _reads(binder.domain, history, set()):
                     raise action.place.error(
-                        f"the parameter `{binder.name}` is taken from the history variable `{found}`; {_ACTIONS}"
+                        f"the parameter `{binder.name}` is taken from the history variable "
+                        f"`{found}`; {_ACTIONS}"
                     )
             _check_history(action.body, history, ghost=False, tainted=set())
 
@@ -53,7 +57,9 @@ def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
 
 
 def _named(found: str) -> str:
-    """The name that reads history; for a statement that reads none itself, the `if` around it does."""
+    """The name that reads history; for a statement that reads none itself, the `if` around
+    it does.
+    """
     return f" (`{found}`)" if found else ", through the `if` around it"
 
 
@@ -90,7 +96,8 @@ def _check_history(
                 found = _reads(statement, history, tainted)
                 if variable not in history and (found or ghost):
                     raise statement.place.error(
-                        f"the new value of `{variable}` depends on history{_named(found)}; {_ACTIONS}"
+                        f"the new value of `{variable}` depends on history{_named(found)}; "
+                        f"{_ACTIONS}"
                     )
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 inner = ghost or bool(_reads(condition, history, tainted))
@@ -108,10 +115,11 @@ def _check_history(
 
 
 def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
-    """A variable that makes the result of a loop depend on the order of its iterations; None if there is none.
+    """A variable that makes the result of a loop depend on the order of its iterations; None if
+    there is none.
 
-    A variable is harmless if the loop only reads it, only adds members, or only removes members. It is also harmless if every access
-    has the loop's element at the same position of the key.
+    A variable is harmless if the loop only reads it, only adds members, or only removes members. It
+    is also harmless if every access has the loop's element at the same position of the key.
     """
     changes: dict[str, set[type[object]]] = {}
     places: dict[str, set[int]] = {}
@@ -127,7 +135,10 @@ def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
 def accesses(
     nodes: tuple[object, ...], own: frozenset[str]
 ) -> Iterator[tuple[ir.Read | ir.Store | ir.Insert | ir.Remove, set[int]]]:
-    """All reads and writes of variables. Each has the positions in its key that hold the loop's element, whose names are `own`."""
+    """All reads and writes of variables.
+
+    Each has the positions in its key that hold the loop's element, whose names are `own`.
+    """
     for item in (found for node in nodes for found in ir.walk(node, into_helpers=False)):
         match item:
             case (

@@ -84,7 +84,9 @@ class Comparisons(Names):
         return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
-        """Both sides of a comparison; here, and only here, a number may stand for an element of an ordered sort."""
+        """Both sides of a comparison; here, and only here, a number may stand for an element of an
+        ordered sort.
+        """
         if self.written_number(left) is not None and self.written_number(right) is None:
             b, a = self._compared(right, left)
             return a, b
@@ -220,7 +222,9 @@ class Comparisons(Names):
 
     @staticmethod
     def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
-        """Membership in values which Python evaluates all before it compares the first: a set, not comparisons in turn."""
+        """Membership in values which Python evaluates all before it compares the first: a set, not
+        comparisons in turn.
+        """
         type_ = next((a.type for a, _ in pairs if isinstance(a.type, OptionType)), pairs[0][0].type)
         element, *choices = (
             e if e.type == type_ else ir.Some(type=type_, value=e, place=e.place)

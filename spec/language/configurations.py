@@ -19,7 +19,9 @@ _declared: WeakSet[type] = WeakSet()
 
 @dataclass_transform(frozen_default=True)
 def configuration(cls: type[T]) -> type[T]:
-    """Class decorator: a record whose fields are sets of one sort, such as voters and old voters."""
+    """Class decorator: a record whose fields are sets of one sort, such as voters and
+    old voters.
+    """
     made = record(cls)
     _declared.add(made)
     return made

@@ -1,6 +1,7 @@
 """What a spec under evaluation needs to know beyond its state: scope, removed rules, quorums.
 
-CPython runs specs as ordinary methods; `for n in Node`, `x + 1` and `in_force(...)` ask the active context.
+CPython runs specs as ordinary methods; `for n in Node`, `x + 1` and `in_force(...)` ask the active
+context.
 """
 
 from __future__ import annotations
@@ -16,7 +17,8 @@ QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
 
 
 class Scope:
-    """The sizes of a protocol's sorts and the values of its constants, e.g. `Scope(node=3, term=2, index=1, value=1)`.
+    """The sizes of a protocol's sorts and the values of its constants, e.g.
+    `Scope(node=3, term=2, index=1, value=1)`.
 
     Raises ScopeError for anything but whole numbers.
     """
@@ -45,7 +47,9 @@ class Scope:
 
 @dataclass
 class Context:
-    """The scope's sizes by sort class, the rules removed, the quorum systems by sort class, and the constants by name."""
+    """The scope's sizes by sort class, the rules removed, the quorum systems by sort class, and the
+    constants by name.
+    """
 
     sizes: Mapping[type, int]
     without: frozenset[str] = frozenset()
@@ -67,6 +71,7 @@ def active() -> Context:
     """The active context; ScopeError where a spec's expression is evaluated outside a protocol."""
     if not _active:
         raise ScopeError(
-            "a sort has no elements before a protocol gives it a size; create the protocol first: Raft(Scope(...))"
+            "a sort has no elements before a protocol gives it a size; create the protocol first: "
+            "Raft(Scope(...))"
         )
     return _active[0]

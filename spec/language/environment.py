@@ -15,7 +15,8 @@ class Environment:
     """The local names with their types, and the Options that are known not to be None.
 
     Attributes:
-        states: The names of states: False for the present one (`self`), True for the next one (`after`).
+        states: The names of states: False for the present one (`self`), True for the next one
+            (`after`).
         in_action: Whether an expression may leave the scope.
         writable: Whether a statement may change variables.
     """
@@ -26,9 +27,13 @@ class Environment:
         self.known: Known = frozenset()
         self.taken: set[str] = set()
         self.entries: dict[str, ir.Expr] = {}
-        """`for x in sequence` binds a position. This is the entry that x stands for, by the unique form of x."""
+        """`for x in sequence` binds a position. This is the entry that x stands for, by the unique
+        form of x.
+        """
         self.refused: dict[str, SpecError] = {}
-        """Expressions that a refused line would have defined or shown not to be None, by their text. Their use is no new error."""
+        """Expressions that a refused line would have defined or shown not to be None, by their
+        text. Their use is no new error.
+        """
 
     @contextmanager
     def inner(self, known: Known = frozenset()) -> Iterator[None]:

@@ -13,7 +13,9 @@ _INSTALLED = Path(__file__).resolve().parents[2]
 
 
 class IonianError(Exception):
-    """An error that its message alone explains; the command line prints it and exits with status 2."""
+    """An error that its message alone explains; the command line prints it and exits with
+    status 2.
+    """
 
 
 class InternalError(IonianError):
@@ -21,7 +23,9 @@ class InternalError(IonianError):
 
 
 class SpecError(IonianError):
-    """A spec that the language refuses: `file:line:column: what was found; what to write instead`."""
+    """A spec that the language refuses: `file:line:column: what was found; what to
+    write instead`.
+    """
 
     def __init__(self, message: str, file: str = "", line: int = 0, column: int = 0) -> None:
         self.message, self.file, self.line, self.column = message, file, line, column
@@ -29,7 +33,10 @@ class SpecError(IonianError):
 
     @staticmethod
     def of(errors: Iterable[SpecError]) -> SpecError:
-        """Several errors as one, each once and in the order of their places. The first one gives its place."""
+        """Several errors as one, each once and in the order of their places.
+
+        The first one gives its place.
+        """
         found = sorted(
             {str(e): e for e in errors}.values(), key=lambda e: (e.file, e.line, e.column)
         )
@@ -42,7 +49,9 @@ class ScopeError(IonianError):
 
 
 def short_path(file: str) -> str:
-    """A file as a message shows it: relative to the current folder or to Ionian's own, as in `spec/raft.py`."""
+    """A file as a message shows it: relative to the current folder or to Ionian's own, as in
+    `spec/raft.py`.
+    """
     return _relative_to(os.getcwd(), file)
 
 
@@ -68,14 +77,18 @@ def running_line(module: str) -> int:
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:
-    """What to add to a message about an unknown name: the known one that it resembles, capitals aside; nothing where none does."""
+    """What to add to a message about an unknown name: the known one that it resembles, capitals
+    aside; nothing where none does.
+    """
     folded = {k.casefold(): k for k in known}
     nearest = difflib.get_close_matches(name.casefold(), folded, n=1)
     return f"; did you mean `{folded[nearest[0]]}`?" if nearest else ""
 
 
 def nearest_or(name: str, known: Iterable[str], otherwise: str) -> str:
-    """What to write instead of an unknown name: the known one that it resembles, or else what the caller says."""
+    """What to write instead of an unknown name: the known one that it resembles, or else what the
+    caller says.
+    """
     return did_you_mean(name, known).removeprefix("; ") or otherwise
 
 

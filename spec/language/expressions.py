@@ -85,7 +85,10 @@ class ExpressionParser(Maps):
             "set": "write Set() or Set({a, b})",
             "dict": "write Map({k: value for k in Node})",
             "list": "write Seq.empty(Index), then .append(entry)",
-            "next": "to choose an element, make it a parameter of the action: `x: Node`, with require(x in self.s)",
+            "next": (
+                "to choose an element, make it a parameter of the action: "
+                "`x: Node`, with require(x in self.s)"
+            ),
             "sorted": "a set has no order; use first(...), all(...) or any(...)",
         }
         called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
@@ -307,7 +310,8 @@ class ExpressionParser(Maps):
             )
         fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
         if list(given) != names and ir.may_lack_value(*fields) and ir.may_leave_scope(*fields):
-            # Whether the step is an error or not enabled depends on which field Python evaluates first.
+            # Whether the step is an error or not enabled depends on which field Python evaluates
+            # first.
             self.source.error(
                 node,
                 f"the fields stand in another order than in {type_}, and this order matters here",
@@ -356,7 +360,10 @@ class ExpressionParser(Maps):
         """Refuse a call on channels, and say which ones there are."""
         assert isinstance(type_, MapType)
         name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
-        instead = f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a line of its own"
+        instead = (
+            f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
+            "line of its own"
+        )
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
 
     def _sequence_operation(
@@ -399,7 +406,8 @@ class ExpressionParser(Maps):
                 self.source.error(
                     node,
                     f"a sequence has no `.{name}(...)` with {self._given(node)}",
-                    "it has append(entry), part(first, last), window(after, last), splice(at, window), extend(window), indices()",
+                    "it has append(entry), part(first, last), window(after, last), splice(at, "
+                    "window), extend(window), indices()",
                 )
 
     def _helper(self, node: ast.Call, helper: ir.Helper | ir.Procedure, primed: bool) -> ir.Expr:

@@ -203,7 +203,10 @@ class Names(Operators):
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
 
     def position(self, node: ast.expr, index: SortType) -> ir.Expr:
-        """The position in a sequence. Here a number may stand for it, as Python reads the same entry."""
+        """The position in a sequence.
+
+        Here a number may stand for it, as Python reads the same entry.
+        """
         number = self.written_number(node)
         if number is None:
             return self.parse(node, index)

@@ -1,7 +1,7 @@
 """Which Options are known to hold a value: what conditions show, and what statements take away.
 
-CPython passes None on without a word where it is stored, given to a helper, or put into a record or set. So the parser
-accepts an Option there only below a guard.
+CPython passes None on without a word where it is stored, given to a helper, or put into a record or
+set. So the parser accepts an Option there only below a guard.
 """
 
 from __future__ import annotations

@@ -54,7 +54,9 @@ _EXTENSION = (
 
 
 class Definitions:
-    """What the class and its bases define: variables, methods, rules; helpers are parsed on demand."""
+    """What the class and its bases define: variables, methods, rules; helpers are parsed
+    on demand.
+    """
 
     def __init__(self, members: Members) -> None:
         self.members = members
@@ -78,7 +80,9 @@ class Definitions:
         self.shared_maps: dict[ir.Place, str] = {}
         """The assignments that give a variable a map without a copy, each with the map's name."""
         self.errors: list[SpecError] = []
-        """What the language refuses. The parser goes on behind it where this cannot lead to further errors."""
+        """What the language refuses. The parser goes on behind it where this cannot lead to further
+        errors.
+        """
         self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
         self._open: list[Definition] = []
         self._generated: dict[ir.Helper, ir.Helper] = {}
@@ -193,7 +197,10 @@ class Definitions:
         return self._helper(method, method=True)
 
     def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
-        """The helper that a function outside the class defines. It gets a name that no other helper has."""
+        """The helper that a function outside the class defines.
+
+        It gets a name that no other helper has.
+        """
         if function not in self.functions:
             self.functions[function] = read_function(function, self._free_name(function.__name__))
         return self._helper(self.functions[function], method=False)
@@ -252,7 +259,10 @@ class Definitions:
 
 
 def decoration(tree: ast.FunctionDef) -> str:
-    """The kind of a method by its text alone. The parser asks the live function instead: `Definition.kind`."""
+    """The kind of a method by its text alone.
+
+    The parser asks the live function instead: `Definition.kind`.
+    """
     written = (
         ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
         for decorator in tree.decorator_list
@@ -573,7 +583,9 @@ def _check_init(definitions: Definitions, init: ir.Action) -> None:
 
 
 def _caption(method: Definition) -> str:
-    """An action's caption, or that of the action that it extends, if this has the same parameters."""
+    """An action's caption, or that of the action that it extends, if this has the
+    same parameters.
+    """
     own = read_caption(method.source, method.tree) if method.kind == "action" else ""
     if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):
         return own
@@ -597,7 +609,10 @@ def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
 
 
 def _body(definitions: Definitions, method: Definition, env: Environment) -> list[ir.Statement]:
-    """An action's statements. A call of `super()` stands for the statements of the same action in the base class."""
+    """An action's statements.
+
+    A call of `super()` stands for the statements of the same action in the base class.
+    """
     source, tree, above = method.source, method.tree, method.above
     statements = without_docstring(tree.body)
     parameters = [a.arg for a in tree.args.args[1:]]
@@ -609,7 +624,8 @@ def _body(definitions: Definitions, method: Definition, env: Environment) -> lis
             source.error(
                 tree,
                 f"`{tree.name}` would replace the method of the base class",
-                f"begin with `{call}`, then set only history variables and variables of this class; or declare a variant: `class Name(Base, variant=True)`",
+                f"begin with `{call}`, then set only history variables and variables of this "
+                "class; or declare a variant: `class Name(Base, variant=True)`",
             )
         return list(parser.block(tree.body))
     if above is None:
@@ -622,7 +638,8 @@ def _body(definitions: Definitions, method: Definition, env: Environment) -> lis
         )
     check_signature(above.source, above.tree)
     inherited = _body(definitions, above, env)
-    # CPython evaluates the locals before all guards. Only the guards that may give a parameter its values must stay in front.
+    # CPython evaluates the locals before all guards. Only the guards that may give a parameter its
+    # values must stay in front.
     leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
     guards = max(
         (
@@ -645,7 +662,8 @@ def _check_extension(
     before: list[ir.Statement],
     added: list[ir.Statement],
 ) -> None:
-    """Refuse whatever could change what the extended action does: only locals before it, only history and the class's own variables after it.
+    """Refuse whatever could change what the extended action does: only locals before it, only
+    history and the class's own variables after it.
 
     A variant may do everything after it.
     """
@@ -653,7 +671,8 @@ def _check_extension(
     for statement in before:
         if not isinstance(statement, ir.Let):
             raise statement.place.error(
-                f"`{name}` changes a variable or adds a guard before it calls super(); move this line below the call"
+                f"`{name}` changes a variable or adds a guard before it calls super(); "
+                "move this line below the call"
             )
     for item in () if replacing else ir.walk_all(tuple(added)):
         if isinstance(item, ir.Require):
@@ -689,7 +708,9 @@ def _parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | N
 
 
 def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
-    """The state set that a leading `require(name in self.set)` draws a parameter from; the guard becomes the domain."""
+    """The state set that a leading `require(name in self.set)` draws a parameter from; the guard
+    becomes the domain.
+    """
     for i, statement in enumerate(body):
         if not isinstance(statement, ir.Require):
             return None

@@ -1,4 +1,6 @@
-"""Protocols as ordinary Python: states, actions, and the base class that runs a spec under CPython."""
+"""Protocols as ordinary Python: states, actions, and the base class that runs a spec
+under CPython.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +61,9 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
 
 
 def lane(method: F) -> F:
-    """A plain Python method that sums up what one node holds in a few characters: a cell of a counterexample, whose lanes are the nodes."""
+    """A plain Python method that sums up what one node holds in a few characters: a cell of a
+    counterexample, whose lanes are the nodes.
+    """
     return Mark("lane")(method)
 
 
@@ -74,7 +78,9 @@ def action_property(method: F) -> F:
 
 
 def witness(method: F) -> F:
-    """A predicate of states (or steps) that must be true somewhere: guards against a vacuous verdict."""
+    """A predicate of states (or steps) that must be true somewhere: guards against a vacuous
+    verdict.
+    """
     return Mark("witness")(method)
 
 
@@ -84,7 +90,10 @@ def constraint(method: F) -> F:
 
 
 def may_end(method: F) -> F:
-    """A state predicate that says where the protocol may end. Any other state without a possible step is a deadlock."""
+    """A state predicate that says where the protocol may end.
+
+    Any other state without a possible step is a deadlock.
+    """
     return Mark("may_end")(method)
 
 
@@ -104,15 +113,21 @@ def eventually(method: F) -> F:
 
 
 def leads_to(method: F) -> F:
-    """A pair of state predicates: `return self.waits[n], self.served[n]`. Whenever the first is true, the second is true then or later.
+    """A pair of state predicates: `return self.waits[n], self.served[n]`.
 
-    Like every temporal property, the method may have parameters. The property must then hold for each choice of them.
+    Whenever the first is true, the second is true then or later.
+
+    Like every temporal property, the method may have parameters. The property must then hold for
+    each choice of them.
     """
     return Mark("leads_to")(method)
 
 
 def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
-    """An invariant that a proof rests on, under the topic that it belongs to. The prover tries the lemmas in `uses` first."""
+    """An invariant that a proof rests on, under the topic that it belongs to.
+
+    The prover tries the lemmas in `uses` first.
+    """
     return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
 
 
@@ -122,12 +137,18 @@ def refines(abstract: type[Protocol]) -> Callable[[F], F]:
 
 
 def _with_argument(kind: str, argument: object) -> Callable[[F], F]:
-    """A decorator. If the spec has left its argument out, the method comes instead, and the parser says so."""
+    """A decorator.
+
+    If the spec has left its argument out, the method comes instead, and the parser says so.
+    """
     return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)
 
 
 class State:
-    """An immutable, hashable state. `state["x"]` is the variable x, and so is `state.x` unless a method has that name."""
+    """An immutable, hashable state.
+
+    `state["x"]` is the variable x, and so is `state.x` unless a method has that name.
+    """
 
     __slots__ = ("_hash", "_names", "_values")
 
@@ -167,7 +188,9 @@ class State:
         return "\n".join(f"{name} = {show(value)}" for name, value in self.items())
 
     def diff(self, after: State) -> list[str]:
-        """What differs in another state, a line each: `variable[key]: old -> new`; sets and channels show what came and went."""
+        """What differs in another state, a line each: `variable[key]: old -> new`; sets and
+        channels show what came and went.
+        """
         lines: list[str] = []
         for (name, old), (_, new) in zip(self.items(), after.items(), strict=True):
             if old == new:
@@ -209,7 +232,9 @@ class Step:
 
 
 class Protocol:
-    """Base of all protocols. `Raft(Scope(node=3, term=2, index=1, value=1))` is a protocol at a scope.
+    """Base of all protocols.
+
+    `Raft(Scope(node=3, term=2, index=1, value=1))` is a protocol at a scope.
 
     Raises ScopeError where the scope lacks a sort or names one that the protocol does not have, and
     SpecError where `without` names a rule that the protocol does not have.
@@ -222,9 +247,13 @@ class Protocol:
     scope_ladder: ClassVar[tuple[Rung, ...]] = ()
     """The scopes of `check --thorough`, each with the rules that it is the first to test."""
     default_reductions: ClassVar[frozenset[str]] = frozenset()
-    """The reductions that the command line uses unless told otherwise: `symmetry`, `eager`, both or neither."""
+    """The reductions that the command line uses unless told otherwise: `symmetry`, `eager`, both or
+    neither.
+    """
     leaves_out: ClassVar[str] = ""
-    """Parts of the real protocol that the spec does not have; every good verdict names them as not covered."""
+    """Parts of the real protocol that the spec does not have; every good verdict names them as not
+    covered.
+    """
     order: ClassVar[tuple[type, ...]] = ()
     """For a proof: the sorts from the highest to the lowest; functions lead down."""
     weakly_fair: ClassVar[tuple[str, ...]] = ()
@@ -244,10 +273,14 @@ class Protocol:
     dropped_switches: ClassVar[tuple[str, ...]] = ()
     """For a variant: switches of a base class that are always off."""
     counting_facts: ClassVar[tuple[str, ...]] = ()
-    """For a proof: helpers that are true for all configurations and sets. The prover shows them by counting."""
+    """For a proof: helpers that are true for all configurations and sets. The prover shows them by
+    counting.
+    """
 
     is_variant: ClassVar[bool] = False
-    """Whether the class may replace the actions of its base class: `class Careless(Raft, variant=True)`."""
+    """Whether the class may replace the actions of its base class:
+    `class Careless(Raft, variant=True)`.
+    """
 
     def __init_subclass__(cls, variant: bool = False) -> None:
         if isinstance(vars(cls).get("ir"), tree.ProtocolIR):
@@ -303,7 +336,9 @@ class Protocol:
 
     @classmethod
     def scope_names(cls) -> dict[str, int]:
-        """All that a scope must set, the sorts and then the constants, each with its least value."""
+        """All that a scope must set, the sorts and then the constants, each with its
+        least value.
+        """
         return dict.fromkeys(cls.sort_names(), 1) | {name: 0 for name, _ in cls.ir.constants}
 
     @classmethod
@@ -322,22 +357,26 @@ class Protocol:
                 )
             if name not in names and name not in switches:
                 raise ScopeError(
-                    f"{cls.ir.name} has no sort `{name}`; its sorts are {', '.join(names)}{did_you_mean(name, names | switches)}"
+                    f"{cls.ir.name} has no sort `{name}`; "
+                    f"its sorts are {', '.join(names)}{did_you_mean(name, names | switches)}"
                 )
         for name in names:
             if name not in given.sizes:
                 raise ScopeError(
-                    f"the scope has no size for `{name}`; write Scope({', '.join(f'{n}={given.sizes.get(n, 2)}' for n in names)})"
+                    f"the scope has no size for `{name}`; "
+                    f"write Scope({', '.join(f'{n}={given.sizes.get(n, 2)}' for n in names)})"
                 )
             if given.sizes[name] < names[name]:
                 raise ScopeError(
-                    f"the size of `{name}` must be a whole number of at least {names[name]}, got {given.sizes[name]}"
+                    f"the size of `{name}` must be a whole number of at least {names[name]}, "
+                    f"got {given.sizes[name]}"
                 )
         for variable in cls.ir.variables:
             for fault in variable.faults:
                 if fault != "loss" and given.sizes["channel_slot"] < 2:
                     raise ScopeError(
-                        f"{fault} in `{variable.name}` needs room for two messages in a channel; write channel_slot=2 or more"
+                        f"{fault} in `{variable.name}` needs room for two messages in a channel; "
+                        "write channel_slot=2 or more"
                     )
         for element in cls.ir.named_elements:
             assert isinstance(element.type, SortType)
@@ -348,7 +387,8 @@ class Protocol:
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
             if given.sizes.get(name, least) < least:
                 raise ScopeError(
-                    f"{short_path(str(element.place))}: {element.type}({number}) lies outside the scope; write {name}={least} or more"
+                    f"{short_path(str(element.place))}: {element.type}({number}) lies outside the "
+                    f"scope; write {name}={least} or more"
                 )
         _check_tables(cls.ir, given)
         return Scope(
@@ -358,17 +398,21 @@ class Protocol:
 
     @classmethod
     def rule_named(cls, name: str) -> str:
-        """The rule that a name, or the unique beginning of one, stands for; SpecError where there is none."""
+        """The rule that a name, or the unique beginning of one, stands for; SpecError where there
+        is none.
+        """
         rules = [r for r, _ in cls.ir.rules]
         wanted = rule_id(name)
         matching = [wanted] if wanted in rules else [r for r in rules if r.startswith(wanted)]
         if len(matching) > 1 and wanted:
             raise SpecError(
-                f"`{name}` could be any of these rules: {', '.join(matching)}; write more of the name"
+                f"`{name}` could be any of these rules: {', '.join(matching)}; "
+                "write more of the name"
             )
         if len(matching) != 1:
             raise SpecError(
-                f"{cls.ir.name} has no rule `{name}`; its rules are {', '.join(rules) or 'none'}{did_you_mean(wanted, rules)}"
+                f"{cls.ir.name} has no rule `{name}`; "
+                f"its rules are {', '.join(rules) or 'none'}{did_you_mean(wanted, rules)}"
             )
         return matching[0]
 
@@ -376,7 +420,8 @@ class Protocol:
     def state_of(cls, /, **variables: Any) -> Self:
         """A state of this protocol from the values of its variables (for refinement mappings).
 
-        It is a `State`; a spec, which sees states as instances of the protocol, may treat it as one.
+        It is a `State`; a spec, which sees states as instances of the protocol, may treat it as
+        one.
         """
         names = (v.name for v in cls.ir.variables if v.name in variables or not cls.ir.switches)
         return cast(Self, cls._freeze(tuple(names), variables))
@@ -390,7 +435,9 @@ class Protocol:
         return State(names, found)
 
     def frame(self, state: State, thaw: frozenset[str] = frozenset()) -> Any:
-        """An instance whose attributes are the state's variables; maps in `thaw` may be assigned to."""
+        """An instance whose attributes are the state's variables; maps in `thaw` may be assigned
+        to.
+        """
         frame = object.__new__(type(self))
         variables = state.items()
         if self.context.set_class is AscendingSet:
@@ -446,7 +493,11 @@ class Protocol:
         return found if isinstance(found, State) else None
 
     def outcome(self, state: State, step: Step) -> State | NotEnabled:
-        """The state after a step. If the step is not enabled: the exception that says whether a guard fails, or the step leaves the scope."""
+        """The state after a step.
+
+        If the step is not enabled: the exception that says whether a guard fails, or the step
+        leaves the scope.
+        """
         activate(self.context)
         frame = self.frame(state, self._maps[step.action])
         try:
@@ -458,7 +509,10 @@ class Protocol:
     def choices(
         self, act: tree.Action, state: State, only: Mapping[str, list[Any]] | None = None
     ) -> list[Step]:
-        """The steps of an action for all arguments that a state offers, enabled or not, in order. `only` gives the values of some parameters."""
+        """The steps of an action for all arguments that a state offers, enabled or not, in order.
+
+        `only` gives the values of some parameters.
+        """
 
         def extend(chosen: tuple[tuple[str, Any], ...]) -> Iterator[Step]:
             if len(chosen) == len(act.parameters):
@@ -493,7 +547,10 @@ class Protocol:
 
 
 def refresh(protocol: Protocol | type[Protocol]) -> None:
-    """Make the IR that of the program that Python would run now, or raise SpecError. Every engine calls this first."""
+    """Make the IR that of the program that Python would run now, or raise SpecError.
+
+    Every engine calls this first.
+    """
     cls = protocol if isinstance(protocol, type) else type(protocol)
     if cls is Protocol:
         return
@@ -526,7 +583,8 @@ def _read(cls: type[Protocol]) -> None:
     for sort in reading.ir.sorts:
         if options.setdefault(sort_option(sort.name), sort) != sort:
             raise reading.ir.place.error(
-                f"the scope would have two sorts called `{sort_option(sort.name)}`; define one, and import it"
+                f"the scope would have two sorts called `{sort_option(sort.name)}`; "
+                "define one, and import it"
             )
     for name, _ in (*reading.ir.constants, *reading.ir.switches):
         if name in options:
@@ -578,7 +636,8 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
         raise ScopeError(
-            f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; leave out the one or the other"
+            f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; "
+            "leave out the one or the other"
         )
     return values
 
@@ -604,7 +663,10 @@ def _switched(cls: type[Protocol], on: frozenset[str]) -> tree.ProtocolIR:
 
 
 def _constant(name: str) -> property:
-    """`self.f` for a constant. A protocol has a scope of its own; the states that its methods see use the active one."""
+    """`self.f` for a constant.
+
+    A protocol has a scope of its own; the states that its methods see use the active one.
+    """
     return property(generated(lambda self: (vars(self).get("context") or active()).constants[name]))
 
 

@@ -21,7 +21,10 @@ from spec.language.ir import Place
 
 @functools.lru_cache(maxsize=256)
 def tree_of_text(file: str, text: str) -> ast.Module:
-    """The syntax tree of a text. Private names are as Python sees them: `__x` in a class C is `_C__x`."""
+    """The syntax tree of a text.
+
+    Private names are as Python sees them: `__x` in a class C is `_C__x`.
+    """
     tree = ast.parse(text, file)
     if any(not name.endswith("__") for name in re.findall(r"__\w+", text)):
         _mangle(tree, "")
@@ -58,7 +61,9 @@ def module_tree(file: str) -> ast.Module:
 
 
 def top_level(node: ast.AST) -> Iterator[ast.AST]:
-    """The statements of a module outside its functions and classes, also those within `if` or `try`."""
+    """The statements of a module outside its functions and classes, also those within `if` or
+    `try`.
+    """
     for part in ast.iter_child_nodes(node):
         yield part
         if not isinstance(part, ast.expr | ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
@@ -119,7 +124,8 @@ class Source:
         file = getattr(module, "__file__", None)
         if not file or file == "<stdin>":
             raise SpecError(
-                f"{thing.__qualname__} was defined in an interactive session; write the spec in a file"
+                f"{thing.__qualname__} was defined in an interactive session; "
+                "write the spec in a file"
             )
         return cls(file, vars(module))
 
@@ -167,7 +173,9 @@ class ClassText:
         return {item.name: item for item in self.tree.body if isinstance(item, ast.FunctionDef)}
 
     def place_of(self, name: str) -> Place:
-        """The last line that sets a member, in the class or below it; else the line of the class."""
+        """The last line that sets a member, in the class or below it; else the line of
+        the class.
+        """
         found: ast.AST = self.tree
         for item in self.tree.body:
             match item:
@@ -185,7 +193,10 @@ class ClassText:
 
 
 def class_text(cls: type) -> ClassText:
-    """The text of a class as it was at the first call. SpecError unless it is at the top level of a file."""
+    """The text of a class as it was at the first call.
+
+    SpecError unless it is at the top level of a file.
+    """
     if isinstance(known := vars(cls).get("__text__"), ClassText):
         return known
     source = Source.of(cls)
@@ -196,7 +207,10 @@ def class_text(cls: type) -> ClassText:
         if isinstance(node, ast.ClassDef) and node.name == cls.__qualname__
     ]
     if not trees:
-        message = f"the class {cls.__name__} is inside a function or another class; move it to the top level of the file"
+        message = (
+            f"the class {cls.__name__} is inside a function or another class; "
+            "move it to the top level of the file"
+        )
         raise SpecError(message, source.file, 1, 1)
     text = ClassText(
         cls, source, trees[0] if len(trees) == 1 else _own_tree(cls, source, trees), module

@@ -36,7 +36,9 @@ class BodyParser(ExpressionParser):
     """Turns the statements of one definition into IR."""
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
-        """A sequence of statements, where `known` is known to begin with; locals defined in it end with it."""
+        """A sequence of statements, where `known` is known to begin with; locals defined in it end
+        with it.
+        """
         with self.env.inner(known):
             return tuple(self.statements(nodes))
 
@@ -52,7 +54,10 @@ class BodyParser(ExpressionParser):
 
     @contextmanager
     def _noting(self, node: ast.AST) -> Iterator[None]:
-        """Note an error in a line, and go on behind it. What fails only because of this line is not reported."""
+        """Note an error in a line, and go on behind it.
+
+        What fails only because of this line is not reported.
+        """
         try:
             yield
         except SpecError as error:
@@ -65,7 +70,10 @@ class BodyParser(ExpressionParser):
                         self.env.refused[ast.unparse(lost)] = error
 
     def _condition(self, node: ast.expr) -> ir.Expr:
-        """The condition of an `if`. If it is refused, the branches are still read for their errors."""
+        """The condition of an `if`.
+
+        If it is refused, the branches are still read for their errors.
+        """
         with self._noting(node):
             return self.condition(node)
         return ir.Const(type=BOOL, value=True)  # type: ignore[unreachable]  # after a noted error
@@ -306,7 +314,10 @@ class BodyParser(ExpressionParser):
     def _instead_of(self, target: ast.expr) -> str:
         """What to write instead of an assignment to something that cannot change."""
         if isinstance(target, ast.Tuple):
-            return "write a line for each; if one needs the old value of another, name it before: old = self.x"
+            return (
+                "write a line for each; if one needs the old value of another, name it before: "
+                "old = self.x"
+            )
         if isinstance(target, ast.Attribute) and isinstance(
             type_ := self.value(target.value).type, RecordType
         ):
@@ -364,7 +375,8 @@ class BodyParser(ExpressionParser):
             )
         if isinstance(node.value, ast.Set) and operator != "&":
             elements = [self.kept(e, type_.of) for e in node.value.elts]
-            # One by one, unless a later element or its key would see what an earlier one has changed.
+            # One by one, unless a later element or its key would see what an earlier one has
+            # changed.
             if len(elements) == 1 or not any(
                 isinstance(item, ir.Read) and item.variable == variable
                 for item in ir.walk_all((*keys, *elements))
@@ -409,9 +421,15 @@ class BodyParser(ExpressionParser):
             body = self.block(node.body)
         for item, own in accesses(body, frozenset({binder.name})):
             if isinstance(item, ir.Store) and not own:
-                instead = f"move the line out of the `for`, or set only the entry of `{node.target.id}`: self.x[{node.target.id}] = ..."
+                instead = (
+                    f"move the line out of the `for`, or set only the entry of `{node.target.id}`: "
+                    f"self.x[{node.target.id}] = ..."
+                )
                 if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
-                    instead = f"add up without a `for`: self.{item.variable} += sum(... for {node.target.id} in {ast.unparse(node.iter)})"
+                    instead = (
+                        f"add up without a `for`: self.{item.variable} += sum(... "
+                        f"for {node.target.id} in {ast.unparse(node.iter)})"
+                    )
                 self.source.error(
                     node, f"every pass of this `for` sets the same `{item.variable}`", instead
                 )
@@ -479,6 +497,7 @@ class BodyParser(ExpressionParser):
             case _:
                 self.source.error(
                     node,
-                    f"`{ast.unparse(node).splitlines()[0]}` is not allowed in a method that returns a value",
+                    f"`{ast.unparse(node).splitlines()[0]}` is not allowed in a method that "
+                    "returns a value",
                     "use only local names, `if` and `return`",
                 )

@@ -1,4 +1,6 @@
-"""The benchmark beside an earlier release: its targets, and a try with this checkout on both sides."""
+"""The benchmark beside an earlier release: its targets, and a try with this checkout on
+both sides.
+"""
 
 import pytest
 

@@ -1,4 +1,6 @@
-"""The benchmark works: a small run, the peers that are here, and a table that tells the truth about its targets."""
+"""The benchmark works: a small run, the peers that are here, and a table that tells the truth about
+its targets.
+"""
 
 from __future__ import annotations
 
@@ -92,8 +94,10 @@ def test_targets_are_held_against_medians():
     assert met == {
         "Paxos, 3 ballots: explored in under 0.15 s": True,
         "Paxos, 4 ballots: at least 2,000,000 distinct states a second with 2 workers": True,
-        "2 workers: at least 1.6 times 1 worker, on more than 5,000,000 states: Paxos, 3 acceptors, 4 ballots, 2 values": False,
-        "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, over at least 20,000,000": True,
+        "2 workers: at least 1.6 times 1 worker, on more than 5,000,000 states: "
+        "Paxos, 3 acceptors, 4 ballots, 2 values": False,
+        "Raft, 3 nodes: at least 500,000 distinct states a second with 2 workers, "
+        "over at least 20,000,000": True,
         "Compiling: at most 15 s the first time: Paxos": False,
         "Compiling: under 1 s from the cache: Paxos": True,
         "`ionian check raft` ends within 60 s with compilation": True,
@@ -117,8 +121,8 @@ def test_the_page_and_the_details_say_it_all():
     page = f"{details(figures())}\n{render(figures())}"
     lines = page.splitlines()
     assert (
-        "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 | 1,853,690 | 40 MB |"
-        in lines
+        "| Paxos, 3 acceptors, 3 ballots, 2 values | Ionian | 1 | 185,369 | 24 | 0.010 | 0.100 | 3 "
+        "| 1,853,690 | 40 MB |" in lines
     )
     assert "`ionian break raft`: 301.0 s" in page
     assert "met" not in page.split()

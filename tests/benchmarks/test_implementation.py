@@ -1,4 +1,6 @@
-"""The benchmark of the implementation works, and what it says of memory, of long logs and of its targets is so."""
+"""The benchmark of the implementation works, and what it says of memory, of long logs and of its
+targets is so.
+"""
 
 from __future__ import annotations
 
@@ -144,7 +146,9 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
 @pytest.mark.long
 @pytest.mark.skipif(bool(compiled.missing()), reason=compiled.missing())
 def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
-    """All but those that give it values of wrong types, which it refuses earlier, with a TypeError."""
+    """All but those that give it values of wrong types, which it refuses earlier, with
+    a TypeError.
+    """
     compiled.build(tmp_path)
     folder = Path("tests", "impl", "raft")
     shutil.copytree(

@@ -1,4 +1,6 @@
-"""The benchmark of the proofs works: one small run, and a page that tells the truth about its aims."""
+"""The benchmark of the proofs works: one small run, and a page that tells the truth about
+its aims.
+"""
 
 from __future__ import annotations
 

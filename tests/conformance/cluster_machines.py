@@ -1,4 +1,6 @@
-"""Hypothesis drives a cluster, event by event, and shrinks a run that diverges from the spec to the shortest one: a machine for each implementation."""
+"""Hypothesis drives a cluster, event by event, and shrinks a run that diverges from the spec to the
+shortest one: a machine for each implementation.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +31,10 @@ HOSTS = st.integers(1, 3)
 
 
 class ClusterMachine(RuleBasedStateMachine):
-    """The events of a cluster of three. The checker follows: each is some steps of the spec, or none."""
+    """The events of a cluster of three.
+
+    The checker follows: each is some steps of the spec, or none.
+    """
 
     make: ClassVar[type[ScriptedCluster]]
     choices: ClassVar[dict[str, list[Any]]]

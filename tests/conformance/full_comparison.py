@@ -1,4 +1,7 @@
-"""Compares every variable of a Raft cluster with the spec. The checker itself compares only what an event can have changed."""
+"""Compares every variable of a Raft cluster with the spec.
+
+The checker itself compares only what an event can have changed.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Mistakes planted in `impl`, each of which `ionian refine impl` has to find: `python -m tests.conformance.mutants [--write] [NAME...]`."""
+"""Mistakes planted in `impl`, each of which `ionian refine impl` has to find: `python -m
+tests.conformance.mutants [--write] [NAME...]`.
+"""
 
 from __future__ import annotations
 
@@ -19,14 +21,18 @@ from tests.conformance.raft_mutants import BEYOND_TRACES, MUTANTS
 
 TABLE = Path(__file__).parent / "MUTANTS.md"
 LIMIT = 60
-"""Seconds of one processor core within which each is to be caught: what else the machine does must not count."""
+"""Seconds of one processor core within which each is to be caught: what else the machine does must
+not count.
+"""
 PATIENCE = 600.0
 """Seconds after which one that waits for ever has survived, too."""
 
 
 @dataclass(frozen=True)
 class Catch:
-    """How a mutant was caught: by what, after how many seconds, in a run of how many events; empty where it survived."""
+    """How a mutant was caught: by what, after how many seconds, in a run of how many events; empty
+    where it survived.
+    """
 
     by: str
     seconds: float
@@ -83,13 +89,16 @@ def table(rows: Sequence[str]) -> str:
     lines = [
         "# Mistakes planted in the implementations",
         "",
-        "Does `ionian refine impl` find real mistakes? Each row is one that was put into `impl/` on purpose. All are found,",
+        "Does `ionian refine impl` find real mistakes? Each row is one that was put into `impl/` "
+        "on purpose. All are found,",
         f"within {LIMIT} seconds of processor time.",
         "",
-        "*Reason* is the sentence that the command prints. *Seconds* are processor time of the whole command. *Events* is the length",
+        "*Reason* is the sentence that the command prints. "
+        "*Seconds* are processor time of the whole command. *Events* is the length",
         "of the run that is shown, after it was shortened.",
         "",
-        "`python -m tests.conformance.mutants --write` makes this table. `pytest -m planted` checks all rows.",
+        "`python -m tests.conformance.mutants --write` makes this table. "
+        "`pytest -m planted` checks all rows.",
         "",
         "| mistake | file | reason | seconds | events |",
         "|---|---|---|---|---|",
@@ -122,7 +131,10 @@ def named(name: str, package: str = "raft") -> Any:
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Plant the named mistakes, or all, and print their rows. With `--write`, each row goes into the table at once."""
+    """Plant the named mistakes, or all, and print their rows.
+
+    With `--write`, each row goes into the table at once.
+    """
     names = [a for a in arguments if not a.startswith("--")]
     rows = {
         m: row

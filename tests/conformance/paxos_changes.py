@@ -1,7 +1,8 @@
-"""Changes of `impl/paxos` and `impl/multi_paxos`: correct ones, which the checker must let pass, and mistakes, which it must find.
+"""Changes of `impl/paxos` and `impl/multi_paxos`: correct ones, which the checker must let pass,
+and mistakes, which it must find.
 
-The mistakes are those that could hide behind what the checker tolerates: late, lost and repeated messages. A change replaces methods
-while a test runs, so it does not depend on the lines of `impl`.
+The mistakes are those that could hide behind what the checker tolerates: late, lost and repeated
+messages. A change replaces methods while a test runs, so it does not depend on the lines of `impl`.
 """
 
 from __future__ import annotations
@@ -27,7 +28,10 @@ Change = Callable[[pytest.MonkeyPatch], None]
 
 
 def replies_leave_with_the_next_ready(patch: pytest.MonkeyPatch) -> None:
-    """An acceptor first confirms its write, and then hands its replies out. Meanwhile it may have taken part in higher ballots."""
+    """An acceptor first confirms its write, and then hands its replies out.
+
+    Meanwhile it may have taken part in higher ballots.
+    """
     ready, advance, has_ready = Machine.ready, Machine.advance, Machine.has_ready
 
     def hold_back(self):
@@ -104,7 +108,10 @@ def lost_replies(patch: pytest.MonkeyPatch) -> None:
 
 
 def votes_in_two_fields(patch: pytest.MonkeyPatch) -> None:
-    """The acceptor's state has the vote's ballot and its value side by side. Its public properties stay."""
+    """The acceptor's state has the vote's ballot and its value side by side.
+
+    Its public properties stay.
+    """
 
     @dataclass(frozen=True)
     class State:
@@ -182,7 +189,9 @@ def repeated_promises_at_once(patch: pytest.MonkeyPatch) -> None:
 
 
 def proposals_made_at_the_event(patch: pytest.MonkeyPatch) -> None:
-    """A leader makes its Accepts when a command arrives, and not when the next Ready is asked for."""
+    """A leader makes its Accepts when a command arrives, and not when the next Ready is
+    asked for.
+    """
     propose_batch = multi_paxos.Node.propose_batch
 
     def at_once(self, commands):
@@ -285,7 +294,10 @@ def a_late_vote_is_a_lie(patch: pytest.MonkeyPatch) -> None:
 
 
 def a_late_promise_is_a_lie(patch: pytest.MonkeyPatch) -> None:
-    """An acceptor also promises ballots below its promise, but keeps its state. It reports its present vote."""
+    """An acceptor also promises ballots below its promise, but keeps its state.
+
+    It reports its present vote.
+    """
     handle = paxos.Acceptor._handle
 
     def lie(self, m):
@@ -419,7 +431,9 @@ def a_former_leader_answers_reads(patch: pytest.MonkeyPatch) -> None:
 
 
 def a_read_misses_votes(patch: pytest.MonkeyPatch) -> None:
-    """A node answers a read with the slots that it knows to be chosen, and not with those in which it has voted."""
+    """A node answers a read with the slots that it knows to be chosen, and not with those in which
+    it has voted.
+    """
 
     def answer(self, m):
         self._out.messages.append(
@@ -461,18 +475,24 @@ CORRECT_MULTI_PAXOS: tuple[Change, ...] = (
     only_heartbeats_tell_what_is_chosen,
 )
 WRONG_PAXOS: dict[Change, str] = {
-    a_late_vote_is_a_lie: r"accepted a value in ballot \(\d, n\d\), but had promised a higher ballot",
+    a_late_vote_is_a_lie: (
+        r"accepted a value in ballot \(\d, n\d\), but had promised a higher ballot"
+    ),
     a_late_promise_is_a_lie: "had already promised that ballot or a higher one",
     replies_do_not_wait_for_the_disk: "sent (Promise|Accepted) before its disk write had finished",
     a_value_of_its_own: "proposed b'.*', which no client has sent",
 }
 """Each mistake, and the reason that the checker gives."""
 WRONG_MULTI_PAXOS: dict[Change, str] = {
-    the_rest_of_a_long_log_is_skipped: "applies slot 4,101 after slot 4,096; it must apply slot 4,097 first",
+    the_rest_of_a_long_log_is_skipped: (
+        "applies slot 4,101 after slot 4,096; it must apply slot 4,097 first"
+    ),
     commands_are_applied_again: "it must apply each slot once",
     commands_are_proposed_twice: "was chosen in 2 slots, but arrived only 1 time",
     a_follower_reports_too_much: "reports slots up to .* as chosen",
-    a_follower_accepts_too_much: r"accepted slot \d+ in ballot .*, but this ballot proposes nothing there",
+    a_follower_accepts_too_much: (
+        r"accepted slot \d+ in ballot .*, but this ballot proposes nothing there"
+    ),
     only_the_first_votes_are_written: "max_vote.* is None; the spec requires Proposal",
     a_former_leader_answers_reads: "stale read",
     a_read_misses_votes: "stale read",

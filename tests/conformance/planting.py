@@ -25,7 +25,10 @@ class NotApplicable(Exception):
 
 @dataclass(frozen=True)
 class Replacement:
-    """A function of a package of `impl`, such as `log.Log.store`. `instead` is called with this function and its arguments."""
+    """A function of a package of `impl`, such as `log.Log.store`.
+
+    `instead` is called with this function and its arguments.
+    """
 
     name: str
     function: str
@@ -50,7 +53,10 @@ class Replacement:
 
     @contextmanager
     def in_place(self) -> Iterator[None]:
-        """Replace the function's code for a while. So the change also reaches modules and tables that hold the function."""
+        """Replace the function's code for a while.
+
+        So the change also reaches modules and tables that hold the function.
+        """
         function = self.find()
         original = FunctionType(
             function.__code__, function.__globals__, argdefs=function.__defaults__
@@ -73,7 +79,10 @@ def planted(mutant: Replacement, folder: Path) -> None:
         REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__")
     )
     mutant.find()
-    plant = f"from tests.conformance.mutants import named\n(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
+    plant = (
+        "from tests.conformance.mutants import named\n"
+        f"(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
+    )
     (folder / "impl" / "__init__.py").write_text(plant)
 
 
@@ -89,7 +98,10 @@ def hide(monkeypatch: Any, owner: type, hidden: str) -> None:
 
 
 def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
-    """The function sees a wrong value in an attribute of its first argument. The true value comes back, unless the function assigns a new one."""
+    """The function sees a wrong value in an attribute of its first argument.
+
+    The true value comes back, unless the function assigns a new one.
+    """
 
     def instead(original, owner, *arguments, **named):
         true, wrong = getattr(owner, name), value(owner, *arguments, **named)
@@ -103,7 +115,10 @@ def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def setting(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
-    """The function ends by setting an attribute of its first argument. `value` is called then, with the same arguments."""
+    """The function ends by setting an attribute of its first argument.
+
+    `value` is called then, with the same arguments.
+    """
 
     def instead(original, owner, *arguments):
         result = original(owner, *arguments)

@@ -40,7 +40,8 @@ APPEND = AppendEntries(3, 1, 2, 4, 2, Entries(5, [2, 3], [b"a", b"b"]), 4, 0)
         (Tick(1), "n1 ticks"),
         (
             Deliver(2, APPEND),
-            "n2 receives AppendEntries(term=3, prev_log_index=4, prev_log_term=2, entries=5 to 6 (term 2 to 3), leader_commit=4, read_round=0) from n1",
+            "n2 receives AppendEntries(term=3, prev_log_index=4, prev_log_term=2, "
+            "entries=5 to 6 (term 2 to 3), leader_commit=4, read_round=0) from n1",
         ),
         (
             Deliver(2, InstallSnapshot(3, 1, 2, Snapshot(9, 2, b"all of it"), 0)),

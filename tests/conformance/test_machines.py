@@ -1,4 +1,7 @@
-"""Hypothesis looks for the shortest run of each implementation that diverges from its spec. There is none, unless a mistake is planted."""
+"""Hypothesis looks for the shortest run of each implementation that diverges from its spec.
+
+There is none, unless a mistake is planted.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""`impl/paxos` and `impl/multi_paxos` held against their specs: correct code passes, however it is written, and mistakes are found."""
+"""`impl/paxos` and `impl/multi_paxos` held against their specs: correct code passes, however it is
+written, and mistakes are found.
+"""
 
 from __future__ import annotations
 
@@ -245,14 +247,19 @@ def test_an_attribute_that_the_checker_reads_is_missing():
     c.propose(1)
     with pytest.raises(
         Unreadable,
-        match=r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. .* conformance/paxos/mapping\.py lists all",
+        match=(
+            r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. "
+            r".* conformance/paxos/mapping\.py lists all"
+        ),
     ):
         c.work(1)
 
 
 @pytest.mark.parametrize("machine", [PaxosMachine, MultiPaxosMachine])
 def test_what_changes_is_all_that_changes(machine):
-    """The mapping in full, now and then: nothing that the comparison of what changed could have missed."""
+    """The mapping in full, now and then: nothing that the comparison of what changed could have
+    missed.
+    """
     cluster = machine.make(3, 1)
     chaos = Chaos(cluster, Random("full"))
     for number in range(1500):

@@ -1,4 +1,6 @@
-"""Progress: correct clusters serve their clients in every world, and stuck ones are found and explained."""
+"""Progress: correct clusters serve their clients in every world, and stuck ones are found and
+explained.
+"""
 
 from __future__ import annotations
 
@@ -262,8 +264,8 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
         c.recover(World(down=(3,), late=True))
     report = text(Failure(caught.value, c.play(), 1))
     assert (
-        "clients are served until this happens:\n    n3 crashes\n    n1 is asked to hand over to n3\n"
-        in report
+        "clients are served until this happens:\n    n3 crashes\n"
+        "    n1 is asked to hand over to n3\n" in report
     )
     assert "n1 leads term 1, hands over to n3: log up to 2, committed 2, applied 2" in report
     assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report

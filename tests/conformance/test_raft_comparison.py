@@ -122,6 +122,9 @@ def test_a_node_that_lacks_what_is_read_is_no_divergence():
 
     with pytest.raises(
         Unreadable,
-        match="Renamed has no attribute `log`, which the checker reads.*RaftNode in conformance/raft/mapping.py lists",
+        match=(
+            "Renamed has no attribute `log`, which the checker reads.*RaftNode in "
+            "conformance/raft/mapping.py lists"
+        ),
     ):
         view_of(Renamed())

@@ -133,7 +133,10 @@ def test_a_follower_may_ignore_entries_that_would_replace_as_many():
 
 
 def test_a_busy_follower_may_drop_entries():
-    """The checker guesses that the node stores them. Only its search for other steps accepts this run."""
+    """The checker guesses that the node stores them.
+
+    Only its search for other steps accepts this run.
+    """
 
     def drops(handle, node, m):
         if (
@@ -150,7 +153,10 @@ def test_a_busy_follower_may_drop_entries():
 
 
 def test_the_runs_read_only_the_documented_variables(monkeypatch):
-    """So a refactor may rename all others. It may also rename those that show beliefs and timers."""
+    """So a refactor may rename all others.
+
+    It may also rename those that show beliefs and timers.
+    """
     read = set()
 
     def noted(node, name):

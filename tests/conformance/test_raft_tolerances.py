@@ -1,4 +1,7 @@
-"""A correct node may send later, know less and say less than the spec. Mistakes that try to hide behind this are found all the same."""
+"""A correct node may send later, know less and say less than the spec.
+
+Mistakes that try to hide behind this are found all the same.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,10 @@ def found(nodes: int = 3) -> str:
 
 
 def alter(monkeypatch, name: str, change) -> None:
-    """Let nodes send other messages than they do. `change(node, message)` gives the messages to send."""
+    """Let nodes send other messages than they do.
+
+    `change(node, message)` gives the messages to send.
+    """
     send = getattr(State, name)
 
     def altered(node, message):

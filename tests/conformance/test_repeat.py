@@ -74,7 +74,10 @@ def test_a_correct_implementation_passes_any_steps(name):
 
 @pytest.mark.slow
 def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
-    """The mistake: in a cluster of four, two copies commit an entry. Two nodes show it: 8 events elect a leader, and 3 commit."""
+    """The mistake: in a cluster of four, two copies commit an entry.
+
+    Two nodes show it: 8 events elect a leader, and 3 commit.
+    """
 
     def commits_with_half(node):
         held = sorted([*(p.match_index for p in node.followers), node.log.stable_index])
@@ -91,7 +94,10 @@ def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
 
 
 def test_a_run_is_shortened_to_one_node_if_one_shows_the_mistake():
-    """The mistake: committed entries beyond the first batch are never applied. To leave out events of this run would never make one node enough."""
+    """The mistake: committed entries beyond the first batch are never applied.
+
+    To leave out events of this run would never make one node enough.
+    """
     with named("committed entries beyond the first batch are never applied").in_place():
         failure = RUNS.run(0, 3).failure
         shorter = shorten(failure, RUNS)

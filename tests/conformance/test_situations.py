@@ -1,4 +1,6 @@
-"""Rare orders of events: each is a correct run, at the end of which the cluster serves its clients."""
+"""Rare orders of events: each is a correct run, at the end of which the cluster serves
+its clients.
+"""
 
 from __future__ import annotations
 

@@ -282,7 +282,11 @@ def test_what_cannot_be_meant_is_refused(arguments, message, capsys):
 
 def test_without_impl_the_command_for_the_implementation_is_suggested(capsys):
     assert run(["refine", "raft"]) == 2
-    message = "missing ABSTRACT, the simpler protocol that raft refines; write `ionian refine raft replicated-log`, or `ionian refine impl raft` to check impl/raft"
+    message = (
+        "missing ABSTRACT, the simpler protocol that raft refines; "
+        "write `ionian refine raft replicated-log`, or `ionian refine impl raft` to "
+        "check impl/raft"
+    )
     assert message in capsys.readouterr().err
 
 

@@ -1,4 +1,6 @@
-"""The page on bounded checks: every command that it shows is run, and what it shows is what is printed."""
+"""The page on bounded checks: every command that it shows is run, and what it shows is what is
+printed.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,9 @@ STATUS = {"HOLDS": 0, "VIOLATED": 1, "INCONCLUSIVE": 3}
 
 
 def stable(text: str) -> list[str]:
-    """Lines without what the solver happens to choose: the steps of a counterexample, the state of one to induction."""
+    """Lines without what the solver happens to choose: the steps of a counterexample, the state of
+    one to induction.
+    """
     chosen = re.sub(r"^(step |   0  a state).*?(?=^\n)", "", text, flags=re.DOTALL | re.MULTILINE)
     return [
         line.rstrip()

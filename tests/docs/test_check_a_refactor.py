@@ -1,4 +1,6 @@
-"""docs/check-a-refactor.md: both refactors are made as shown, and the commands print what is shown."""
+"""docs/check-a-refactor.md: both refactors are made as shown, and the commands print what
+is shown.
+"""
 
 from __future__ import annotations
 
@@ -73,7 +75,10 @@ def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
 
 @pytest.mark.slow
 def test_the_correct_refactor_passes(ionian):
-    """With fewer seeds than shown. So the figures and the rarest situations differ, and nothing else."""
+    """With fewer seeds than shown.
+
+    So the figures and the rarest situations differ, and nothing else.
+    """
     arguments, shown = CONFORMS
     status, printed = ionian(CORRECT, f"{arguments} --seeds 2")
     assert status == 0

@@ -1,4 +1,6 @@
-"""docs/check-a-refactor.md: its example conforms, and the mistake that it plants is found for the reason shown."""
+"""docs/check-a-refactor.md: its example conforms, and the mistake that it plants is found for the
+reason shown.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The page of all claims: its figures are those of the explorer, of TLC's table, of the ledger and of the planted mistakes."""
+"""The page of all claims: its figures are those of the explorer, of TLC's table, of the ledger and
+of the planted mistakes.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +41,10 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
     runs = {e.name: e for e in entries()}
     assert f"| {len(runs)} runs of TLC" in EVIDENCE
     assert f"| {runs['raft 3-1-1-1'].distinct_states:,} |" in EVIDENCE
-    both = f"| {runs['paxos 3-3-2'].distinct_states:,}; {runs['paxos 3-3-2 up to symmetry'].distinct_states:,} up to symmetry |"
+    both = (
+        f"| {runs['paxos 3-3-2'].distinct_states:,}; "
+        f"{runs['paxos 3-3-2 up to symmetry'].distinct_states:,} up to symmetry |"
+    )
     assert both in EVIDENCE
 
 

@@ -120,7 +120,10 @@ def test_the_token_ring_needs_a_value_for_each_node_but_the_first(values, violat
 
 @pytest.mark.long
 def test_lamports_mutex_has_the_published_count():
-    """The figure of MCLamportMutex in the TLA+ examples. TLC's depth of 61 counts states, not steps."""
+    """The figure of MCLamportMutex in the TLA+ examples.
+
+    TLC's depth of 61 counts states, not steps.
+    """
     cls = example("lamport_mutex.py")
     result = check(cls(cls.default_scope.replace(node=3)), properties=("mutual_exclusion",))
     assert (result.verdict, result.distinct_states, result.depth) == ("holds", 724_274, 60)

@@ -42,7 +42,7 @@ def test_a_port_that_is_taken_is_an_error_with_the_fix(capsys: pytest.CaptureFix
     with listen("127.0.0.1", (0,)) as taken:
         port = taken.getsockname()[1]
         assert run(["explore", "consensus", "--port", str(port)]) == 2
-    assert (
-        capsys.readouterr().err
-        == f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; choose others with --host and --port\n"
+    assert capsys.readouterr().err == (
+        f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; "
+        "choose others with --host and --port\n"
     )

@@ -1,4 +1,6 @@
-"""docs/simulate-a-cluster.md: each shown output is what the command prints, the example topology works, the lists are complete."""
+"""docs/simulate-a-cluster.md: each shown output is what the command prints, the example topology
+works, the lists are complete.
+"""
 
 from __future__ import annotations
 

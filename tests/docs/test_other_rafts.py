@@ -1,4 +1,6 @@
-"""docs/other-rafts.md and examples/other-rafts: each command prints what is shown, and each trace is invalid for the reason given."""
+"""docs/other-rafts.md and examples/other-rafts: each command prints what is shown, and each trace
+is invalid for the reason given.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +34,9 @@ PROGRAMS = list(BLOCKS)
 RULES = {
     "pysyncobj": "A follower deletes entries only where they conflict with the leader's",
     "zmq-raft": "A follower deletes entries only where they conflict with the leader's",
-    "pysyncobj-members": "A leader appends a change of members only after the one before is committed",
+    "pysyncobj-members": (
+        "A leader appends a change of members only after the one before is committed"
+    ),
     "dqlite": "A node votes for at most one candidate in a term",
     "willemt-raft": "A node's term never falls",
     "consensual": "A leader counts replicas only for entries of its own term",
@@ -107,7 +111,9 @@ def test_each_report_is_listed_and_says_that_it_is_not_confirmed():
 
 
 def _install(program: str, folder: Path) -> dict[str, str]:
-    """Install a library from its registry as the report says; return the environment that finds it."""
+    """Install a library from its registry as the report says; return the environment that
+    finds it.
+    """
     place = {"PYTHONPATH": str(folder), "NODE_PATH": str(folder / "node_modules")}
     tools = {
         "pip": [sys.executable, "-m", "pip", "install", "--quiet", "--target", str(folder)],
@@ -147,7 +153,8 @@ def test_the_unmodified_c_library_loses_data(program: str, tmp_path: Path) -> No
 def test_the_unmodified_library_loses_data(program: str, tmp_path: Path) -> None:
     language, *arguments = program.split()
     if language == "go":
-        # Go's libraries come from Debian (apt-get install golang-github-hashicorp-raft-dev) or from GOPATH.
+        # Go's libraries come from Debian (apt-get install golang-github-hashicorp-raft-dev) or from
+        # GOPATH.
         sources = Path(os.environ.get("GOPATH", "/usr/share/gocode"))
         if (
             shutil.which("go") is None

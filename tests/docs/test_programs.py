@@ -27,9 +27,13 @@ SMALLER = {
     "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",
     "-m proofs.ledger deployed-raft": "-m proofs.ledger voting",
-    "-m tests.conformance.mutants --write": "-m tests.conformance.mutants --write 'one vote too few'",
+    "-m tests.conformance.mutants --write": (
+        "-m tests.conformance.mutants --write 'one vote too few'"
+    ),
     "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
-    "-m tests.model_check.traces.random_traces 10000": "-m tests.model_check.traces.random_traces 30",
+    "-m tests.model_check.traces.random_traces 10000": (
+        "-m tests.model_check.traces.random_traces 30"
+    ),
     "tests/model_check/all_engines/compare_engines.py 0 1000 --log specs.ndjson": (
         "tests/model_check/all_engines/compare_engines.py 0 10 --log specs.ndjson"
     ),

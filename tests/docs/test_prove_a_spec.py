@@ -1,4 +1,6 @@
-"""The walk-through of a proof, done as a reader would do it: without a lemma, with some, with all, and by suggestion."""
+"""The walk-through of a proof, done as a reader would do it: without a lemma, with some, with all,
+and by suggestion.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The README, done as a reader would do it: every command that it shows is run, and what it shows is what is printed."""
+"""The README, done as a reader would do it: every command that it shows is run, and what it shows
+is what is printed.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +26,9 @@ QUICK_START = [
 
 
 def _shown() -> dict[str, list[str]]:
-    """The commands of the README with the lines of output below each; `...` stands for lines left out."""
+    """The commands of the README with the lines of output below each; `...` stands for lines left
+    out.
+    """
     found: dict[str, list[str]] = {}
     for _, text in BLOCKS:
         lines: list[str] | None = None
@@ -44,7 +48,9 @@ SHOWN = _shown()
 
 @dataclass(frozen=True)
 class Command:
-    """How a command is run: its exit status; whether it takes long as shown, and then what is added (and found) for a quick run."""
+    """How a command is run: its exit status; whether it takes long as shown, and then what is added
+    (and found) for a quick run.
+    """
 
     status: int = 0
     long: bool = False
@@ -79,7 +85,9 @@ COMMANDS = {
 
 @pytest.fixture
 def ionian(tmp_path: Path):
-    """Run a command of the README in a folder that looks like the checkout and may be written to."""
+    """Run a command of the README in a folder that looks like the checkout and may be
+    written to.
+    """
     for package in ("spec", "model_check", "proofs", "impl", "conformance", "tests"):
         (tmp_path / package).symlink_to(ROOT / package)
 
@@ -106,7 +114,9 @@ def ionian(tmp_path: Path):
 
 
 def _lines(text: list[str]) -> list[str]:
-    """Lines without what depends on the machine: times and memory; nor line numbers, nor which of two equal elements is named first."""
+    """Lines without what depends on the machine: times and memory; nor line numbers, nor which of
+    two equal elements is named first.
+    """
     found = []
     for line in text:
         if line.startswith("compiling ") or re.match(r"  \w = ", line) or not line.strip():
@@ -117,7 +127,9 @@ def _lines(text: list[str]) -> list[str]:
 
 
 def _agree(shown: list[str], printed: str) -> None:
-    """Each shown line stands in the output, in order; where no `...` stands between two, nothing else does either."""
+    """Each shown line stands in the output, in order; where no `...` stands between two, nothing
+    else does either.
+    """
     wanted, there = _lines(shown), _lines(printed.splitlines())
     at, gap = 0, False
     for line in wanted:
@@ -128,7 +140,8 @@ def _agree(shown: list[str], printed: str) -> None:
         found = there.index(line, at)
         assert gap or found == at, f"left out in the README, before {line!r}: {there[at:found]}"
         at, gap = found + 1, False
-    # A report goes on after a counterexample's explanation; everywhere else the README shows the end.
+    # A report goes on after a counterexample's explanation; everywhere else the README shows the
+    # end.
     assert at == len(there) or gap, f"left out in the README, at the end: {there[at:]}"
 
 

@@ -40,7 +40,9 @@ def test_the_first_steps(tmp_path):
 
 
 def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
-    """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py starts one with TLS."""
+    """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py
+    starts one with TLS.
+    """
     authority = trustme.CA()
     issued = authority.issue_cert("a.example")
     files = {

@@ -135,7 +135,9 @@ class Crash(Exception):
 def test_crashes_between_the_write_and_the_line_are_valid(
     seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The toy's nodes crash after a handler has written its state and before it logs a line, except when a leader appends entries."""
+    """The toy's nodes crash after a handler has written its state and before it logs a line, except
+    when a leader appends entries.
+    """
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {"__name__": "toy"}
     exec(TOY, names)

@@ -1,4 +1,6 @@
-"""examples/tracers: each tracer writes traces that Ionian can check, and the real libraries in the examples follow the spec, or do not."""
+"""examples/tracers: each tracer writes traces that Ionian can check, and the real libraries in the
+examples follow the spec, or do not.
+"""
 
 from __future__ import annotations
 
@@ -83,7 +85,8 @@ public class Alone {
     public static void main(String[] arguments) {
         var tracer = new IonianTracer(new java.io.PrintWriter(System.out), java.util.List.of("a"));
         tracer.start("a", new IonianTracer.State(0, null, "follower", 0, 0, 0, 0));
-        tracer.step("a", new IonianTracer.State(1, "a", "leader", 1, 1, 0, 0), new IonianTracer.Entry(1, "a quote: " + '"'));
+        tracer.step("a", new IonianTracer.State(1, "a", "leader", 1, 1, 0, 0), \
+new IonianTracer.Entry(1, "a quote: " + '"'));
     }
 }
 """

@@ -1,4 +1,6 @@
-"""The page on writing a spec, done as a reader does it: write the code block by block, and run each command that is shown."""
+"""The page on writing a spec, done as a reader does it: write the code block by block, and run each
+command that is shown.
+"""
 
 from __future__ import annotations
 

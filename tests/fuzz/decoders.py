@@ -1,7 +1,9 @@
-"""What reads input that others wrote, each as a function of bytes: it takes them, or raises the one error that it documents.
+"""What reads input that others wrote, each as a function of bytes: it takes them, or raises the one
+error that it documents.
 
-`python -m tests.fuzz.decoders NAME FOLDER [libFuzzer options]` looks for bytes that do neither, with atheris installed; FOLDER collects inputs.
-`test_decoders.py` does the same with Hypothesis, for a moment.
+`python -m tests.fuzz.decoders NAME FOLDER [libFuzzer options]` looks for bytes that do neither,
+with atheris installed; FOLDER collects inputs. `test_decoders.py` does the same with Hypothesis,
+for a moment.
 """
 
 from __future__ import annotations

@@ -1,4 +1,6 @@
-"""The commands as a user types them: reports, files, and one message with exit status 2 for whatever is wrong."""
+"""The commands as a user types them: reports, files, and one message with exit status 2 for
+whatever is wrong.
+"""
 
 import json
 import os
@@ -258,8 +260,8 @@ def test_a_search_goes_on_from_a_step_of_a_trace(capsys, trace_file):
     out = capsys.readouterr().out
     assert f"from the state after step 10 of {trace_file}" in " ".join(out.split())
     assert (
-        f"VIOLATED agreement after 12 steps, the fewest from the state after step 10 of {trace_file}"
-        in " ".join(out.split())
+        "VIOLATED agreement after 12 steps, the fewest from the state after step 10 of "
+        f"{trace_file}" in " ".join(out.split())
     )
     assert run(["check", *BROKEN, "--from", str(trace_file), "--at", "0", "--max-depth", "3"]) == 0
 
@@ -331,7 +333,9 @@ def test_a_spec_in_a_file(capsys, toggle):
 
 
 def test_a_search_goes_on_from_a_trace_of_a_spec_in_a_file(capsys, toggle, tmp_path):
-    """The trace's protocol and the one to check are one class: its twin's elements would be other ones."""
+    """The trace's protocol and the one to check are one class: its twin's elements would be other
+    ones.
+    """
     trace = tmp_path / "trace.itf.json"
     here = ["check", str(toggle), "--engine", "interpreter", "--switch", "2"]
     assert run([*here, "--itf", str(trace)]) == 1

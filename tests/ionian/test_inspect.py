@@ -26,9 +26,9 @@ async def test_a_folder_of_a_running_or_damaged_node(cluster, capsys):
     folder = cluster.folder(1)
     status, text = await inspect(capsys, folder, "--json", cluster.root / "found.json")
     members = f"voter 1: {cluster.addresses[1]} learner 4: {cluster.addresses[4]}"
-    assert (
-        text
-        == f"node 1 of the cluster 'blue\\x1b': term 1, voted for node 1 {members} snapshot: up to index 2 log: indexes 3 to 3 damage: none"
+    assert text == (
+        f"node 1 of the cluster 'blue\\x1b': term 1, voted for node 1 {members} snapshot: "
+        "up to index 2 log: indexes 3 to 3 damage: none"
     )
     assert (
         status,

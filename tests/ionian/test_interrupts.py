@@ -1,6 +1,8 @@
-"""Ctrl-C and SIGTERM end a run in good order, whatever Python is doing at that moment; a second Ctrl-C ends it at once.
+"""Ctrl-C and SIGTERM end a run in good order, whatever Python is doing at that moment; a second
+Ctrl-C ends it at once.
 
-Every signal goes to a process of its own. One that reached pytest a moment too late would end the whole run of the tests.
+Every signal goes to a process of its own. One that reached pytest a moment too late would end the
+whole run of the tests.
 """
 
 from __future__ import annotations
@@ -28,7 +30,8 @@ from ionian.cli.main import run
 from model_check.explore.native import explorer
 from spec.consensus import Consensus
 
-# The command line's work replaced: it interrupts itself where Python discards exceptions, once, and would then go on to its end.
+# The command line's work replaced: it interrupts itself where Python discards exceptions, once, and
+# would then go on to its end.
 WORK = """
 import gc, os, signal, weakref
 from ionian import __main__ as ionian
@@ -73,8 +76,12 @@ DISCARDED = {
     "destructor": "def work(): Dies()",
     "destructor of a local variable": "def work(): local = Dies()",
     "destructor in a destructor": "def work(): DiesWithOthers()",
-    "garbage collector": "def work():\n    d = Dies()\n    d.itself = d\n    del d\n    gc.collect()",
-    "callback of a weak reference": "def work():\n    o = Plain()\n    r = weakref.ref(o, press)\n    del o",
+    "garbage collector": (
+        "def work():\n    d = Dies()\n    d.itself = d\n    del d\n    gc.collect()"
+    ),
+    "callback of a weak reference": (
+        "def work():\n    o = Plain()\n    r = weakref.ref(o, press)\n    del o"
+    ),
     "generator that is closed": "def work(): next(generator())",
 }
 
@@ -121,7 +128,10 @@ def test_other_exceptions_in_destructors_are_still_reported() -> None:
 
 
 def test_the_solver_s_destructors_lose_no_interrupt() -> None:
-    """Z3's wrapper of a term is destroyed thousands of times in a check. The check then reports how far it came."""
+    """Z3's wrapper of a term is destroyed thousands of times in a check.
+
+    The check then reports how far it came.
+    """
     program = """
 import os, signal, sys
 import z3
@@ -155,7 +165,9 @@ ionian.main()
 
 
 def test_the_solver_leaves_ctrl_c_to_python() -> None:
-    """Z3's own way of ending a call loses an interrupt that comes as the call ends; the check would then go on to its end."""
+    """Z3's own way of ending a call loses an interrupt that comes as the call ends; the check would
+    then go on to its end.
+    """
     program = """
 import itertools, os, signal, threading
 from model_check.bounded.circuit import Circuit, Solver
@@ -178,7 +190,10 @@ except KeyboardInterrupt:
 
 
 def test_an_interrupt_while_a_prover_starts_is_raised_after_the_start() -> None:
-    """The system may give the signal to any thread, for example to that of a progress bar. `raise_signal` gives it to the thread that calls."""
+    """The system may give the signal to any thread, for example to that of a progress bar.
+
+    `raise_signal` gives it to the thread that calls.
+    """
     program = """
 import signal
 from concurrent.futures import ThreadPoolExecutor
@@ -335,7 +350,10 @@ ionian.main()
 
 def test_what_the_parent_process_ignores_stays_ignored() -> None:
     """As for a command that `nohup` or a shell's `&` starts."""
-    ignoring = "import os, signal, sys\nsignal.signal(signal.SIGINT, signal.SIG_IGN)\nos.execv(sys.executable, [sys.executable, *sys.argv[1:]])"
+    ignoring = (
+        "import os, signal, sys\nsignal.signal(signal.SIGINT, signal.SIG_IGN)\n"
+        "os.execv(sys.executable, [sys.executable, *sys.argv[1:]])"
+    )
     process = python(ignoring, "-c", WORK.replace("{work}", "def work(): press()"))
     assert process.communicate() == ("", "")
     assert process.returncode == 0

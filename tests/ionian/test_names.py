@@ -1,4 +1,6 @@
-"""What users import: one package, and one clear message where a package of theirs hides a part of it."""
+"""What users import: one package, and one clear message where a package of theirs hides a part of
+it.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +50,7 @@ def test_a_package_of_the_users_named_spec_is_named(
     assert done.returncode == status
     last = done.stderr.splitlines()[-1]
     assert (
-        f"Ionian needs its package `spec`, and Python finds {tmp_path / 'spec'}; rename yours, or run from another folder"
-        in last
+        f"Ionian needs its package `spec`, and Python finds {tmp_path / 'spec'}; "
+        "rename yours, or run from another folder" in last
     )
     assert status == 1 or "Traceback" not in done.stderr

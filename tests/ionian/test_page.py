@@ -1,4 +1,6 @@
-"""A trace as a page: what it holds, that no text of a spec can break it, and that its keys work in a browser."""
+"""A trace as a page: what it holds, that no text of a spec can break it, and that its keys work in
+a browser.
+"""
 
 import html
 import json
@@ -26,7 +28,8 @@ BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
 JOBS = '''
 from enum import Enum
 
-from spec.language import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, require
+from spec.language import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, \
+require
 
 
 class Worker(Sort):
@@ -116,7 +119,8 @@ def test_the_page_says_what_was_checked_and_why_it_is_violated(paxos_page):
 def test_a_received_message_leads_back_to_the_step_that_sent_it(paxos_page):
     rows = data_of(paxos_page)["rows"]
     assert (rows[3]["caption"], rows[3]["sent"]) == ("a1 promises ballot 0", 1)
-    # Ballots have no lane of their own, so the message comes from the last column, and a1 is the first.
+    # Ballots have no lane of their own, so the message comes from the last column, and a1 is the
+    # first.
     drawn = re.findall(r"<tr>.*?</tr>", paxos_page)[4]
     assert re.findall(r'<td class="([^"]*)">(?:<b class="([^"]*)")?', drawn) == [
         ("from-right", "cell acting"),
@@ -208,7 +212,9 @@ for (const key of ["j", "ArrowDown", "k", "End", "ArrowDown", "ArrowUp", "Home",
   seen.push(document.querySelector("[aria-current=step]").getAttribute("href") + location.hash);
 }
 document.querySelectorAll(".row")[2].click();
-seen.push(document.querySelector("h2").textContent, ...[...document.querySelectorAll("ins")].map((mark) => mark.textContent), document.title.split(" ")[0]);
+seen.push(document.querySelector("h2").textContent, \
+...[...document.querySelectorAll("ins")].map((mark) => mark.textContent), \
+document.title.split(" ")[0]);
 document.body.replaceChildren(JSON.stringify(seen));
 </script>
 """

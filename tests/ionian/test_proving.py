@@ -192,7 +192,10 @@ def test_a_star_import_does_not_load_the_solver():
 @pytest.mark.parametrize("mode", ["prepend", "importlib"])
 def test_pytest_shows_the_counterexample_in_a_users_folder(mode, tmp_path):
     classes = "\n\n".join(map(inspect.getsource, (Client, Lock, LockProof)))
-    tests = "def test_good():\n    assert prove(LockProof)\n\ndef test_bad():\n    assert_proved(Lock)\n"
+    tests = (
+        "def test_good():\n    assert prove(LockProof)\n\ndef test_bad():\n"
+        "    assert_proved(Lock)\n"
+    )
     (tmp_path / "test_lock.py").write_text(f"from ionian import *\n\n{classes}\n\n{tests}")
     command = [sys.executable, "-m", "pytest", "-q", f"--import-mode={mode}"]
     out = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout

@@ -132,7 +132,8 @@ def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
     assert re.search(
-        r"A node sent a message that no correct node sends; \d+ more followed:\nAt \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n",
+        r"A node sent a message that no correct node sends; \d+ more followed:\n"
+        r"At \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n",
         out,
     )
     assert re.search(
@@ -165,7 +166,8 @@ def test_a_node_that_fails(monkeypatch, capsys, tmp_path):
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
     assert re.search(
-        r"test_run_cluster.py:\d+, in broken: return {}\[term\]\n  at \d+ µs \(event \d+, seed \d+\), while n\d handled Append",
+        r"test_run_cluster.py:\d+, in broken: return {}\[term\]\n"
+        r"  at \d+ µs \(event \d+, seed \d+\), while n\d handled Append",
         out,
     )
     assert re.search(
@@ -182,7 +184,9 @@ def test_a_cluster_that_serves_nobody(monkeypatch, capsys, tmp_path):
     assert run(["run", "raft", "--seconds", "1", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
     assert re.search(
-        r"^The nodes at the end:\n  n1 is a candidate in term \d+, with votes from n1: log up to 0, committed 0, applied 0\n",
+        r"^The nodes at the end:\n"
+        r"  n1 is a candidate in term \d+, with votes from n1: log up to 0, committed 0, "
+        r"applied 0\n",
         out,
     )
     assert re.search(

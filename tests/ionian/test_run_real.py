@@ -46,10 +46,16 @@ def test_a_short_run_with_every_fault(real, tmp_path, capsys):
 
 
 BUGS = {
-    "applied it 2 times": "apply = Store.apply; Store.apply = lambda s, c: (apply(s, c), apply(s, c))[0]",
-    "NOT LINEARIZABLE": "right = Store.evaluate; Store.evaluate = lambda *a: (right(*a)[0], -1 if a[1] == 'read' else right(*a)[1])",
+    "applied it 2 times": (
+        "apply = Store.apply; Store.apply = lambda s, c: (apply(s, c), apply(s, c))[0]"
+    ),
+    "NOT LINEARIZABLE": (
+        "right = Store.evaluate; Store.evaluate = lambda *a: "
+        "(right(*a)[0], -1 if a[1] == 'read' else right(*a)[1])"
+    ),
     "INVALID": "from impl.runtime.disk import log; right = log._change; "
-    "log._change = lambda w: right(log.HardState(w.current_term) if type(w) is log.HardState else w)",
+    "log._change = lambda w: right(log.HardState(w.current_term) if type(w) is "
+    "log.HardState else w)",
     "ended by itself": "Store.apply = lambda *_: bytes(1 << 60)",
 }
 

@@ -27,8 +27,8 @@ def test_another_checkout_is_not_passed_over(
     out, err = capsys.readouterr()
     assert out == ""
     assert (
-        f"checks the files in {ROOT}, not the {package.split('/', maxsplit=1)[0]}/ of {tmp_path}; install the latter with `pip install -e "
-        in err
+        f"checks the files in {ROOT}, not the {package.split('/', maxsplit=1)[0]}/ of {tmp_path}; "
+        "install the latter with `pip install -e " in err
     )
 
 
@@ -54,7 +54,9 @@ def test_another_checkout_is_not_passed_over(
 def test_elsewhere_the_checked_packages_are_named(
     tmp_path, monkeypatch, command: list[str], checked: str
 ) -> None:
-    """Only those that the command checks; none for a spec of the user's, whose path is in the command."""
+    """Only those that the command checks; none for a spec of the user's, whose path is in the
+    command.
+    """
     monkeypatch.chdir(tmp_path)
     assert elsewhere(command) == checked
 

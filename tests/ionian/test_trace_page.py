@@ -1,4 +1,6 @@
-"""A trace of an implementation as a page: the steps before the invalid line, with the names of the trace."""
+"""A trace of an implementation as a page: the steps before the invalid line, with the names of the
+trace.
+"""
 
 from __future__ import annotations
 

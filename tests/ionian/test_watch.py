@@ -1,4 +1,6 @@
-"""`ionian check --watch` answers each save, also of a broken spec and of a file that the spec imports."""
+"""`ionian check --watch` answers each save, also of a broken spec and of a file that the spec
+imports.
+"""
 
 from __future__ import annotations
 

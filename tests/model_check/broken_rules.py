@@ -1,4 +1,6 @@
-"""What each rule's removal breaks, and after how many steps at least: the explorer and the solver must both find it so."""
+"""What each rule's removal breaks, and after how many steps at least: the explorer and the solver
+must both find it so.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,9 @@
-"""Every construct of the language that has two parts, with a part without a value and a part that leaves the scope, in both orders.
+"""Every construct of the language that has two parts, with a part without a value and a part that
+leaves the scope, in both orders.
 
-CPython ends at the first of the two: the spec is in error, or the action is not enabled. `CASES` names the constructs, `protocol` gives the text
-of a spec with one action for each case and each order.
+CPython ends at the first of the two: the spec is in error, or the action is not enabled. `CASES`
+names the constructs, `protocol` gives the text of a spec with one action for each case and each
+order.
 """
 
 from __future__ import annotations
@@ -66,7 +68,10 @@ GUARDS = {
     "set of two": "Set({{{a}, {b}}}) == self.levels",
     "member of a large set": "Pair({a}, {b}, self.low, self.low) in self.pairs",
     "record": "Pair({a}, {b}, self.low, self.low) == Pair(self.low, self.low, self.low, self.low)",
-    "record by names": "Pair(first={a}, second={b}, third=self.low, fourth=self.low) == Pair(self.low, self.low, self.low, self.low)",
+    "record by names": (
+        "Pair(first={a}, second={b}, third=self.low, fourth=self.low) == Pair(self.low, self.low, "
+        "self.low, self.low)"
+    ),
     "arguments": "self.ignores({a}, {b})",
     "key and value": "self.heights[{a}] == {b}",
     "two keys": "self.grid[{a}, {b}] == self.low",
@@ -77,13 +82,21 @@ GUARDS = {
     "part": "self.tape.part({i}, {j}).last == 0",
     "part after append": "self.tape.append({a}).part({j}, self.tape.last) == self.tape",
     "one after the other": "self.tape.append({a}) + self.tape.append({b}) == self.tape",
-    "too long together": "(self.tape.append(self.low) + self.tape.append(self.low)).part({i}, {j}) == self.tape",
+    "too long together": (
+        "(self.tape.append(self.low) + self.tape.append(self.low)).part({i}, {j}) == self.tape"
+    ),
     "subsets": "any({a} == self.low or {b} == self.low for q in subsets(Node) if len(q) == 2)",
-    "splice after append": "self.tape.append({a}).splice({j}, self.tape.window(self.tape.last, self.tape.last)).last == 0",
+    "splice after append": (
+        "self.tape.append({a}).splice({j}, self.tape.window(self.tape.last, "
+        "self.tape.last)).last == 0"
+    ),
     "extend after append": "self.tape.append({a}).extend(self.tape.window({j}, {j})).last == 0",
     "append twice": "self.tape.append({a}).append({b}).last == 0",
     "append to a full sequence": "self.tape.append(self.low).append({a}).last == {j}",
-    "majority": "is_majority(Set({{n for n in Node if {a} == self.low}}), Set({{n for n in Node if {b} == self.low}}))",
+    "majority": (
+        "is_majority(Set({{n for n in Node if {a} == self.low}}), "
+        "Set({{n for n in Node if {b} == self.low}}))"
+    ),
     "quorum": "is_quorum(Set({{n for n in Node if {a} == {b}}}), Node)",
     "all": "all({a} == {b} for n in Node)",
     "any with a filter": "any({b} == self.low for n in Node if {a} == self.low)",
@@ -94,7 +107,9 @@ GUARDS = {
     "comprehension": "Set({{{b} for n in Node if {a} == self.low}}) == self.levels",
     "first": "first(x for x in Level if {a} == {b}) is None",
 }
-"""Conditions; `{a}` stands before `{b}`, and the position `{i}` before `{j}`, though CPython need not come to either."""
+"""Conditions; `{a}` stands before `{b}`, and the position `{i}` before `{j}`, though CPython need
+not come to either.
+"""
 
 EFFECTS = {
     "store": ["self.heights[{a}] = {b}"],
@@ -131,7 +146,8 @@ _HEAD = '''"""One action for each order of two parts that fail, each in its own 
 from __future__ import annotations
 
 from spec.language import (
-    Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, first, is_majority, is_quorum, record, require, subsets
+    Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, first, is_majority, \
+is_quorum, record, require, subsets
 )
 
 
@@ -204,7 +220,9 @@ class Parts(Protocol):
 
 
 def stored_ascending(original: Callable[..., ir.Expr]) -> Callable[..., ir.Expr]:
-    """A fault that the parser once had: it stored `a > b` as `b < a`, so all engines but CPython evaluated b first."""
+    """A fault that the parser once had: it stored `a > b` as `b < a`, so all engines but CPython
+    evaluated b first.
+    """
 
     def comparison(*arguments: object) -> ir.Expr:
         found = original(*arguments)

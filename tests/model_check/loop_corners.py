@@ -1,4 +1,6 @@
-"""What is hard to say in one formula of TLA+: loops that set several entries, and `x + 1` inside quantifiers."""
+"""What is hard to say in one formula of TLA+: loops that set several entries, and `x + 1` inside
+quantifiers.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Protocols for nobody: every construct of the language whose TLA+ form needs care, in the smallest space that uses it."""
+"""Protocols for nobody: every construct of the language whose TLA+ form needs care, in the smallest
+space that uses it.
+"""
 
 from __future__ import annotations
 
@@ -184,7 +186,9 @@ class OddCorners(Protocol):
 
 
 class MeetingNames(Protocol):
-    """Parameters called like a helper and like a fairness condition; quorums that only a parameter asks for."""
+    """Parameters called like a helper and like a fairness condition; quorums that only a parameter
+    asks for.
+    """
 
     default_scope = Scope(cell=3, level=2)
 
@@ -255,7 +259,9 @@ class Bid:
 
 
 class Counting(Protocol):
-    """Numbers: of elements, members and entries, with sums, differences and remainders, some of them negative."""
+    """Numbers: of elements, members and entries, with sums, differences and remainders, some of
+    them negative.
+    """
 
     default_scope = Scope(cell=2, colour=1, level=4, slot=2)
 
@@ -326,7 +332,9 @@ class Counting(Protocol):
 
 
 class Queues(Protocol):
-    """Two queues: entries come at the end and leave at the front, parts are cut out, one follows the other."""
+    """Two queues: entries come at the end and leave at the front, parts are cut out, one follows
+    the other.
+    """
 
     default_scope = Scope(cell=2, slot=3)
 
@@ -381,7 +389,9 @@ class Report:
 
 
 class Vectors(Protocol):
-    """Maps inside maps and messages, an enumeration as a key, and a map made anew from its own entries."""
+    """Maps inside maps and messages, an enumeration as a key, and a map made anew from its own
+    entries.
+    """
 
     default_scope = Scope(cell=2, level=3)
 
@@ -457,7 +467,9 @@ class Painted(Protocol):
 
 
 class Watched(Protocol):
-    """The same under the eyes of colours, of which a quorum stays: two sorts have quorums, one of them above."""
+    """The same under the eyes of colours, of which a quorum stays: two sorts have quorums, one of
+    them above.
+    """
 
     default_scope = Scope(cell=2, colour=2, level=2)
 

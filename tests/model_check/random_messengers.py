@@ -1,4 +1,6 @@
-"""Random small protocols that send messages: their clocks rise, they vote, they answer; some messages die and some seem to."""
+"""Random small protocols that send messages: their clocks rise, they vote, they answer; some
+messages die and some seem to.
+"""
 
 from __future__ import annotations
 

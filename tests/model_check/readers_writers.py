@@ -1,4 +1,6 @@
-"""Readers and writers wait in one queue: the model `ReadersWriters/MC.cfg` of github.com/tlaplus/Examples."""
+"""Readers and writers wait in one queue: the model `ReadersWriters/MC.cfg` of
+github.com/tlaplus/Examples.
+"""
 
 from ionian import (
     Position,

@@ -1,4 +1,6 @@
-"""All engines evaluate in Python's order: whichever comes first, an expression without a value or a step out of the scope, decides."""
+"""All engines evaluate in Python's order: whichever comes first, an expression without a value or a
+step out of the scope, decides.
+"""
 
 from __future__ import annotations
 
@@ -87,8 +89,8 @@ def test_every_command_gives_the_same_verdict(
     assert run([*command, f"{path}:Silent"]) == status
     printed = capsys.readouterr()
     assert (
-        "step compare() is undefined: `require(self.y - 1 > self.x + 1)`: Level 0 has no element before it"
-        in printed.err
+        "step compare() is undefined: `require(self.y - 1 > self.x + 1)`: "
+        "Level 0 has no element before it" in printed.err
     ) == (status == 2)
 
 
@@ -105,7 +107,9 @@ def test_without_a_scope_neither_is_proved(
 
 
 def test_every_construct(load_spec: Callable[[str], ModuleType]) -> None:
-    """Z3's finite encoding and given steps do what CPython does; `native/test_corners.py` asks the same of compiled code."""
+    """Z3's finite encoding and given steps do what CPython does; `native/test_corners.py` asks the
+    same of compiled code.
+    """
     cls = load_spec(evaluation_order.protocol(evaluation_order.CASES)).Parts
     protocol = cls(without=tuple(rule for rule, _ in cls.ir.rules))
     (state,) = protocol.initial_states()
@@ -126,7 +130,9 @@ def test_every_construct(load_spec: Callable[[str], ModuleType]) -> None:
 
 
 def without_places(node: Any, done: dict[int, Any]) -> Any:
-    """An IR in which nothing knows where it stands in the source; a helper stays one helper wherever it is called."""
+    """An IR in which nothing knows where it stands in the source; a helper stays one helper
+    wherever it is called.
+    """
     if isinstance(node, tuple):
         return tuple(without_places(part, done) for part in node)
     if isinstance(node, ir.Place):
@@ -145,7 +151,9 @@ def without_places(node: Any, done: dict[int, Any]) -> Any:
 
 
 def written(protocol: Protocol) -> list[object]:
-    """What the engines make of a protocol: compiled program, TLA+ without comments, the circuit of a step."""
+    """What the engines make of a protocol: compiled program, TLA+ without comments, the circuit of
+    a step.
+    """
     module, configuration = export(protocol)
     text = re.sub(r"\\\*.*|\(\*.*?\*\)", "", module)
     encoder = Encoder(protocol)

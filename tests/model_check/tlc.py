@@ -1,7 +1,7 @@
 """TLC on an exported protocol, and the manifest of what it found.
 
-`TLA2TOOLS_JAR=/path/to/tla2tools.jar python -m tests.model_check.tlc [WORD ...]` runs TLC again on every entry whose name has
-all the words, and rewrites the manifest.
+`TLA2TOOLS_JAR=/path/to/tla2tools.jar python -m tests.model_check.tlc [WORD ...]` runs TLC again on
+every entry whose name has all the words, and rewrites the manifest.
 """
 
 from __future__ import annotations
@@ -34,13 +34,17 @@ _VIOLATED = {
 }
 # An invariant that reads no variable is evaluated before the search.
 _VIOLATED[151] = r"The invariant of (\w+) is equal to FALSE"
-# Where it is a step that the abstract module does not allow, TLC names the place of that module's `Spec`.
+# Where it is a step that the abstract module does not allow, TLC names the place of that module's
+# `Spec`.
 _NO_STEP = r"Action property line .* of module (\w+) is violated"
 
 
 @dataclass(frozen=True)
 class Found:
-    """What TLC found. `property` and `steps` belong to the shortest counterexample, the counts to the whole space."""
+    """What TLC found.
+
+    `property` and `steps` belong to the shortest counterexample, the counts to the whole space.
+    """
 
     verdict: str = ""
     property: str | None = None
@@ -51,7 +55,11 @@ class Found:
 
 @dataclass(frozen=True)
 class Entry(Found):
-    """What TLC was asked, and what it found. Without `distinct_states` the verdict alone was asked for: the whole space is beyond TLC, or bounded."""
+    """What TLC was asked, and what it found.
+
+    Without `distinct_states` the verdict alone was asked for: the whole space is beyond TLC, or
+    bounded.
+    """
 
     spec: str = ""
     scope: dict[str, int] = field(default_factory=dict)
@@ -162,7 +170,9 @@ def judge(
     mapping: ir.Refinement | None = None,
     unfair: list[str] | None = None,
 ) -> Found:
-    """TLC's verdict, the property violated and after how many steps; where `counted`, the distinct states of the whole space and its depth in steps."""
+    """TLC's verdict, the property violated and after how many steps; where `counted`, the distinct
+    states of the whole space and its depth in steps.
+    """
     status, output = _run(protocol, True, symmetry, constraints or [], mapping, unfair or [])
     found = Found("holds")
     if status in _VIOLATED:

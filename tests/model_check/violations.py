@@ -7,7 +7,9 @@ from model_check.behaviour.verdict import violation
 
 
 def violations(run: Run, mark: int) -> list[Explanation]:
-    """The invariants that the present state violates, and the action properties that a step since a mark violates."""
+    """The invariants that the present state violates, and the action properties that a step since a
+    mark violates.
+    """
     protocol, taken, steps = run.protocol, run.steps_since(mark), []
     origin = Origin.of(protocol)
     run.back(mark)

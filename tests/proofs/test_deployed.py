@@ -1,4 +1,6 @@
-"""The proofs of DeployedRaft and AnyRaft: they are about the specs themselves, and need their rules."""
+"""The proofs of DeployedRaft and AnyRaft: they are about the specs themselves, and need their
+rules.
+"""
 
 from functools import partial
 from types import FunctionType

@@ -1,4 +1,6 @@
-"""The lemmas can be true, and exclude no action: for each there is a state in which all hold, and a step of it."""
+"""The lemmas can be true, and exclude no action: for each there is a state in which all hold, and a
+step of it.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +52,9 @@ def test_a_lemma_that_excludes_an_action_is_noticed(
 ) -> None:
     with pytest.raises(
         IonianError,
-        match=f"no small cluster has a state in which all lemmas hold and {excluded} changes something",
+        match=(
+            f"no small cluster has a state in which all lemmas hold and {excluded} "
+            "changes something"
+        ),
     ):
         list(examples(protocol))

@@ -1,4 +1,6 @@
-"""The lemmas of the proofs hold where the explorer looks: a wrong one costs seconds here, not a solver's time-out."""
+"""The lemmas of the proofs hold where the explorer looks: a wrong one costs seconds here, not a
+solver's time-out.
+"""
 
 from __future__ import annotations
 

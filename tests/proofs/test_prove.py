@@ -1,4 +1,6 @@
-"""`ionian prove`: the shipped proofs go through, from scratch, and fail as soon as something that they need is taken away."""
+"""`ionian prove`: the shipped proofs go through, from scratch, and fail as soon as something that
+they need is taken away.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +77,9 @@ def test_the_ledger_knows_every_obligation_of_today(protocol: type[Protocol]) ->
 
 @pytest.mark.slow
 def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
-    """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas is passed over."""
+    """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas
+    is passed over.
+    """
     bad = Path("proofs/paxos.ledger.json")
     entries = json.loads(bad.read_text())["obligations"]
     (tmp_path / "copy.py").write_text(Path("proofs/paxos.py").read_text())
@@ -179,7 +183,9 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
 
 @pytest.mark.slow
 def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -> None:
-    """Without the rule, `agreement` still follows from `proposals_are_safe`. But this is no longer preserved."""
+    """Without the rule, `agreement` still follows from `proposals_are_safe`. But this is no longer
+    preserved.
+    """
     rule = "adopt the value of the highest vote"
     status, found = proved("paxos", "--without", rule, "--lemma", "agreement", tmp_path=tmp_path)
     assert (status, found["verdict"]) == (3, "not_proved")
@@ -190,12 +196,12 @@ def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -
     )
     out = " ".join(capsys.readouterr().out.split())
     assert (
-        "NOT PROVED agreement would follow from other lemmas, but proposals_are_safe is not proved (a bug only if "
-        in out
+        "NOT PROVED agreement would follow from other lemmas, but proposals_are_safe is not proved "
+        "(a bug only if " in out
     )
     assert (
-        "next, to see a run that goes wrong: ionian break paxos --rule adopt-the-value-of-the-highest-vote"
-        in out
+        "next, to see a run that goes wrong: "
+        "ionian break paxos --rule adopt-the-value-of-the-highest-vote" in out
     )
 
 
@@ -251,15 +257,18 @@ def test_a_false_lemma_of_a_user_proves_nothing() -> None:
         ),
         (
             ["paxos", "--lemma", "agreement", "--action", "phase_1a"],
-            "`agreement` follows from other lemmas, so it is not checked for phase_1a; leave out --action to check the lemmas that it needs",
+            "`agreement` follows from other lemmas, so it is not checked for phase_1a; "
+            "leave out --action to check the lemmas that it needs",
         ),
         (
             ["paxos", "--lemma", "stability", "--lemma", "validity", "--action", "init"],
-            "there is nothing to check about `stability` for init; write --action with one of phase_1a, phase_1b, phase_2a, phase_2b, or leave it out",
+            "there is nothing to check about `stability` for init; "
+            "write --action with one of phase_1a, phase_1b, phase_2a, phase_2b, or leave it out",
         ),
         (
             ["paxos", "--suggest", "--without", "keep the promise", "--lemma", "agreement"],
-            "--suggest looks at the whole proof, with all rules, and only prints its result; leave out --lemma and --without",
+            "--suggest looks at the whole proof, with all rules, and only prints its result; "
+            "leave out --lemma and --without",
         ),
         (["paxos", "--without", "luck"], "PaxosProof has no rule `luck`"),
     ],
@@ -280,7 +289,8 @@ def test_what_cannot_be_proved_is_named(arguments: list[str], message: str, caps
         (
             'theorems = ("agreement",',
             'theorems = ("concord",',
-            "`theorems` of PaxosProof names `concord`, which is not an invariant or a lemma; write one of ",
+            "`theorems` of PaxosProof names `concord`, which is not an invariant or a lemma; "
+            "write one of ",
         ),
     ],
 )
@@ -304,7 +314,8 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(
         ("self.max_votes[a] is None", "20: unknown variable `max_votes`; did you mean `max_vote`?"),
         (
             "sorted(self.accepts) == a",
-            "20: a spec cannot call `sorted`; a set has no order; use first(...), all(...) or any(...)",
+            "20: a spec cannot call `sorted`; a set has no order; "
+            "use first(...), all(...) or any(...)",
         ),
     ],
 )
@@ -412,7 +423,9 @@ THREE_SERVERS = ("clamp the leader's commit index", "candidate's log must be up 
 def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(
     rule: str, obligation: tuple[str, str]
 ) -> None:
-    """All lemmas hold before it, and the obligation's lemma not after it; CPython says so as well."""
+    """All lemmas hold before it, and the obligation's lemma not after it; CPython says so
+    as well.
+    """
     removed = frozenset({RaftProof.rule_named(rule)})
     found = SmallClusters(RaftProof, removed).find(Obligation(*obligation), 60.0)
     assert found is not None
@@ -455,7 +468,9 @@ def test_raft_is_not_proved_without_a_rule(
 
 
 def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
-    """Without the rule an action has more paths; this lemma needs no rule there, but what the ledger names for it."""
+    """Without the rule an action has more paths; this lemma needs no rule there, but what the
+    ledger names for it.
+    """
     obligation = Obligation("handle_request_vote", "choosable_is_in_candidates")
     prover, hint = (
         Prover(RaftProof, frozenset({"ignore-stale-term-messages"}), Limits()),
@@ -548,7 +563,9 @@ def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
 
 
 SPARE = {"leaders_within_terms"}
-"""Lemmas that follow from others (this one from `leaders_were_elected` and `votes_within_terms`) and make the proofs that use them short."""
+"""Lemmas that follow from others (this one from `leaders_were_elected` and `votes_within_terms`)
+and make the proofs that use them short.
+"""
 
 
 @pytest.mark.long

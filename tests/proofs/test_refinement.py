@@ -1,4 +1,6 @@
-"""Paxos refines Voting refines Consensus, and Raft the replicated log: for any number of everything, and only as long as all is there."""
+"""Paxos refines Voting refines Consensus, and Raft the replicated log: for any number of
+everything, and only as long as all is there.
+"""
 
 from __future__ import annotations
 
@@ -216,7 +218,8 @@ def test_a_wrong_mapping_is_no_refinement(
     [
         *((*w, ()) for w in WRONG),
         (PaxosProof, "voting", "phase_2b", ("keep the promise",)),
-        # With two acceptors or more, no vote alone makes another value chosen from a state that satisfies the lemmas.
+        # With two acceptors or more, no vote alone makes another value chosen from a state that
+        # satisfies the lemmas.
         (VotingProof, "consensus", "vote_for", ("vote only where it is safe",)),
     ],
 )

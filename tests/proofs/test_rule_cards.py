@@ -105,7 +105,8 @@ def test_a_users_rule_is_explained_by_its_comment_also_after_formatting(
     guard = '        require(self.free, rule="grant only a free lock")\n'
     spread = (
         "        # Two [bold]grants would make two holders.\n"
-        '        require(\n            self.free,\n            rule="grant only a free lock",\n        )\n'
+        '        require(\n            self.free,\n            rule="grant only a free lock",\n'
+        "        )\n"
     )
     (tmp_path / "lock.py").write_text(OWN.replace(guard, spread))
     text = printed(capsys, monkeypatch, tmp_path / "lock.py", "--why", "grant only a free lock")

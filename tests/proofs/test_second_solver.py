@@ -48,7 +48,9 @@ def test_raft_read_back():
 
 
 def test_a_support_that_does_not_suffice_is_not_refuted():
-    """Without its lemmas an obligation has a model: the file says what it says, not just `unsat`."""
+    """Without its lemmas an obligation has a model: the file says what it says, not
+    just `unsat`.
+    """
     prover = Prover(PaxosProof, frozenset(), Limits())
     obligation = Obligation("phase_2b", "votes_bind")
     (query,) = prover.encoding.queries(obligation)

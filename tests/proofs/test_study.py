@@ -1,4 +1,6 @@
-"""The pages about the proofs: each step of the argument links what it rests on, and the lists of lemmas are up to date."""
+"""The pages about the proofs: each step of the argument links what it rests on, and the lists of
+lemmas are up to date.
+"""
 
 from __future__ import annotations
 
@@ -83,7 +85,9 @@ FIGURE_8 = (
 
 
 def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
-    """Every name that prose may mention: variables, definitions, parameters, types and their fields."""
+    """Every name that prose may mention: variables, definitions, parameters, types and their
+    fields.
+    """
     for variable in protocol.variables:
         yield variable.name
     for definition in (*protocol.actions, *protocol.properties):
@@ -261,7 +265,10 @@ def story() -> Iterator[tuple[str, ...]]:
 
 
 def test_the_story_of_figure_8_can_happen_without_the_rule() -> None:
-    """The spec takes the steps of each moment. After the third, the entry a (v1) is committed; after the last, no node has it."""
+    """The spec takes the steps of each moment.
+
+    After the third, the entry a (v1) is committed; after the last, no node has it.
+    """
     protocol = Raft(
         Scope(node=3, term=4, index=1, value=2),
         without=("commit only entries of the current term",),

@@ -1,4 +1,7 @@
-"""Whatever a release offered to programs is still there. If this fails, add an alias: never edit a record."""
+"""Whatever a release offered to programs is still there.
+
+If this fails, add an alias: never edit a record.
+"""
 
 import json
 import pkgutil

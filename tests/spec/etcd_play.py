@@ -1,4 +1,6 @@
-"""Behaviours of `EtcdRaft` written down step by step, each step taken by CPython: deep states, reached on purpose."""
+"""Behaviours of `EtcdRaft` written down step by step, each step taken by CPython: deep states,
+reached on purpose.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,10 @@ class Kept(Exception):
 
 
 class Play:
-    """A behaviour that begins with some voters; servers are numbered from 1. A step that is not enabled fails the test."""
+    """A behaviour that begins with some voters; servers are numbered from 1.
+
+    A step that is not enabled fails the test.
+    """
 
     def __init__(
         self,
@@ -58,14 +63,18 @@ class Play:
         return self.run.refusal(action, *values).conjunct
 
     def breach(self, action: str, *arguments: Any) -> None:
-        """The step that the removed rule would have refused; with all rules in force it is refused, and the behaviour ends."""
+        """The step that the removed rule would have refused; with all rules in force it is refused,
+        and the behaviour ends.
+        """
         if self.protocol.without:
             self.take(action, *arguments)
         else:
             raise Kept(self.refused(action, *arguments))
 
     def latest(self, kind: Kind, source: int, target: int) -> Message:
-        """The latest message of a kind from one server to another, whether it has left or waits for a write."""
+        """The latest message of a kind from one server to another, whether it has left or waits for
+        a write.
+        """
         made = [*self.run.peek("network"), *(h.message for h in self.run.peek("held"))]
         found = [
             m
@@ -86,7 +95,9 @@ class Play:
         )
 
     def crash(self, n: int, commit: int = 0, config: int = 0) -> None:
-        """Server n comes back with what is on its disk, the commit index and the configuration of these positions."""
+        """Server n comes back with what is on its disk, the commit index and the configuration of
+        these positions.
+        """
         self.take("restart", n, self.known_commit(n, commit), Index(0), self.config_at(n, config))
 
     def known_commit(self, n: int, commit: int) -> KnownCommit:
@@ -220,7 +231,9 @@ class Play:
         return self.run.state
 
     def violated(self) -> set[str]:
-        """The invariants that do not hold in the present state, and the action properties that some step of the behaviour violated."""
+        """The invariants that do not hold in the present state, and the action properties that some
+        step of the behaviour violated.
+        """
         return {found.property for found in violations(self.run, 0)}
 
     def reaches(self, witness: str) -> bool:
@@ -257,7 +270,9 @@ BOUNDS = (
 
 
 def short_plays() -> list[Play]:
-    """Behaviours in a scope that fits the native engine: a voter hands over by a joint configuration; a learner gets a snapshot."""
+    """Behaviours in a scope that fits the native engine: a voter hands over by a joint
+    configuration; a learner gets a snapshot.
+    """
     return [handed_over(joint=True), snapshot(STAGED)]
 
 

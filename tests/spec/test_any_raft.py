@@ -47,7 +47,9 @@ MESSAGES = {
 
 
 def _walk(protocol: type[AnyRaft], seed: int, taken: Counter[str]) -> bool:
-    """Whether a random run of three nodes violates a property. It prefers progress: with equal chances for all steps, nothing is ever committed."""
+    """Whether a random run of three nodes violates a property. It prefers progress: with equal
+    chances for all steps, nothing is ever committed.
+    """
     run, chance = Run(protocol(Scope(node=3, term=40, index=4, value=2))), random.Random(seed)
     kinds = {
         a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:]
@@ -116,7 +118,9 @@ def _elect(run: Run, leader: Node, voter: Node, term: int, last: int, last_term:
 
 
 def test_a_node_may_delete_an_entry_that_the_leader_has_not() -> None:
-    """A leads term 1 and appends an entry that nobody else gets. B leads term 2 and has another entry there."""
+    """A leads term 1 and appends an entry that nobody else gets. B leads term 2 and has another
+    entry there.
+    """
     run = Run(AnyRaft(Scope(node=3, term=3, index=3, value=2)))
     _elect(run, A, C, 1, 0, 0)
     assert run.take("client_request", A, X)

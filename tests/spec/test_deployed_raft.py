@@ -70,22 +70,28 @@ COMMITS_BELOW_WHAT_IT_COUNTED = """
     client_request(n=n1, v=v1)
     choose_next_index(n=n1, peer=n3, i=1)
     append_entries(n=n1, peer=n3, last=2)
-    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=0, prev_log_term=0,
+    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=0, \
+prev_log_term=0,
     handle_append_reply(n=n1, m=AppendReply(term=3, follower=n3, success=True, match_index=2))
     advance_commit(n=n1, i=2)
 """
-"""n1 commits entry 1, of an earlier term, by entry 2, of its own, which n1 and n3 hold; n1 has not written it yet."""
+"""n1 commits entry 1, of an earlier term, by entry 2, of its own, which n1 and n3 hold; n1 has not
+written it yet.
+"""
 
 THEN_LOSES_IT = """
     lose_unwritten(n=n1, last=1)
     restart(n=n2)
     timeout(n=n2)
     timeout(n=n2)
-    handle_request_vote(n=n1, m=RequestVote(term=4, candidate=n2, last_log_index=1, last_log_term=2))
+    handle_request_vote(n=n1, m=RequestVote(term=4, candidate=n2, last_log_index=1, \
+last_log_term=2))
     handle_vote_reply(n=n2, m=VoteReply(term=4, voter=n1, candidate=n2, vote_granted=True))
     become_leader(n=n2)
 """
-"""Without entry 2, n1 votes for n2, whose last entry is of term 2 and which lacks what was committed."""
+"""Without entry 2, n1 votes for n2, whose last entry is of term 2 and which lacks what was
+committed.
+"""
 
 
 def test_a_leader_keeps_the_entry_by_which_it_committed_an_earlier_one():

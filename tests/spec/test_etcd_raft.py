@@ -1,4 +1,5 @@
-"""`spec/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what its majorities mean.
+"""`spec/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
+its majorities mean.
 
 What each rule prevents stands in `test_etcd_raft_rules.py`.
 """
@@ -33,7 +34,9 @@ def test_a_majority_of_a_set_is_more_than_half_of_it() -> None:
 
 
 def test_a_server_by_itself() -> None:
-    """The whole space of one server; TLC's counts of larger ones stand in `tests/model_check/tlc_counts.json`."""
+    """The whole space of one server; TLC's counts of larger ones stand in
+    `tests/model_check/tlc_counts.json`.
+    """
     result = check(EtcdRaft(Scope(node=1, term=1, index=1, slot=1)), engine="interpreter")
     assert (result.verdict, result.distinct_states, result.depth) == ("holds", 268, 19)
 
@@ -46,7 +49,9 @@ def test_the_default_scope() -> None:
 
 @pytest.mark.long
 def test_two_voters_one_term_and_one_entry() -> None:
-    """The whole space within bounds: an election, an entry committed and known to both, crashes in between."""
+    """The whole space within bounds: an election, an entry committed and known to both, crashes in
+    between.
+    """
     result = check(
         EtcdRaft(Scope(node=2, term=1, index=1, slot=1)),
         symmetry=True,
@@ -59,7 +64,9 @@ def test_two_voters_one_term_and_one_entry() -> None:
 
 @pytest.mark.long
 def test_two_servers_close_to_the_beginning() -> None:
-    """Any voters and learners, founded or not: all behaviours of 17 steps within bounds, up to a joint configuration."""
+    """Any voters and learners, founded or not: all behaviours of 17 steps within bounds, up to a
+    joint configuration.
+    """
     result = check(EtcdRaft(STAGED), symmetry=True, constraints=BOUNDS, max_depth=17)
     assert (result.verdict, result.distinct_states) == ("holds", 5_075_553)
     assert result.witnesses["a_configuration_is_joint"] == 15
@@ -145,7 +152,9 @@ def _() -> Play:
 
 
 def about_to_leave() -> Play:
-    """The change of server 2 to a learner is applied, and the end of the joint configuration is committed."""
+    """The change of server 2 to a learner is applied, and the end of the joint configuration is
+    committed.
+    """
     play = Play(1, 2)
     play.lead(1, 2)
     settle(play)

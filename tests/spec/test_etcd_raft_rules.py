@@ -1,6 +1,8 @@
-"""What each rule of `EtcdRaft` prevents: a behaviour that goes wrong without it, and is refused at one step with it.
+"""What each rule of `EtcdRaft` prevents: a behaviour that goes wrong without it, and is refused at
+one step with it.
 
-These behaviours are too deep for a search from the beginning. CPython takes each step, and judges the properties.
+These behaviours are too deep for a search from the beginning. CPython takes each step, and judges
+the properties.
 """
 
 from __future__ import annotations
@@ -157,7 +159,9 @@ def _(play: Play) -> None:
 
 @prevents("commit only entries of the current term", "leader_completeness", 1, 2, 3)
 def _(play: Play) -> None:
-    """Figure 8: an entry of term 1 is on a majority in term 3, and yet server 3 leads term 4 without it."""
+    """Figure 8: an entry of term 1 is on a majority in term 3, and yet server 3 leads term 4
+    without it.
+    """
     play.lead(1, 2)
     play.write(1)
     play.hear(3, 1)
@@ -166,7 +170,8 @@ def _(play: Play) -> None:
     play.hear(1, 3)
     play.lead(1, 2)
     play.keep(1)
-    # The call does not follow on what server 2 holds, so that leader 1 goes back to the entry of term 1.
+    # The call does not follow on what server 2 holds, so that leader 1 goes back to the entry of
+    # term 1.
     play.copy(1, 2, last=1)
     play.send(1, 2, last=1)
     play.write(2)
@@ -178,7 +183,9 @@ def _(play: Play) -> None:
 
 @prevents("ignore stale-term messages", "leader_completeness", 1, 2, 3)
 def _(play: Play) -> None:
-    """An entry of term 2 is committed by servers 2 and 3; a late call of term 1 takes it away from server 3, which then votes for server 1."""
+    """An entry of term 2 is committed by servers 2 and 3; a late call of term 1 takes it away from
+    server 3, which then votes for server 1.
+    """
     play.lead(1, 2)
     play.take("send_append", 1, 3, Index(1))
     play.write(1)
@@ -194,7 +201,9 @@ def _(play: Play) -> None:
 
 @prevents("AppendEntries consistency check", "log_matching", 1, 2, 3)
 def _(play: Play) -> None:
-    """Server 3 holds an entry of term 2 where leader 1 has one of term 1, and takes over what follows it."""
+    """Server 3 holds an entry of term 2 where leader 1 has one of term 1, and takes over what
+    follows it.
+    """
     play.lead(1, 2)
     play.write(1)
     play.hear(3, 1)
@@ -207,7 +216,9 @@ def _(play: Play) -> None:
 
 @prevents("clamp the leader's commit index", "state_machine_safety", 1, 2, 3)
 def _(play: Play) -> None:
-    """Server 3 holds an entry of term 1 when it hears, in a call that covers no entry, that the first entry is committed."""
+    """Server 3 holds an entry of term 1 when it hears, in a call that covers no entry, that the
+    first entry is committed.
+    """
     play.lead(3, 2)
     play.write(3)
     play.hear(1, 3)
@@ -219,7 +230,9 @@ def _(play: Play) -> None:
 
 @prevents("apply committed changes before campaigning", "election_safety", 1, 2, 3)
 def _(play: Play) -> None:
-    """The configuration shrinks to server 1; server 2, which knows the first step to be committed, wins as before it, with the vote of server 3."""
+    """The configuration shrinks to server 1; server 2, which knows the first step to be committed,
+    wins as before it, with the vote of server 3.
+    """
     play.lead(1, 2)
     play.keep(1)
     play.copy(1, 2)
@@ -241,7 +254,9 @@ def _(play: Play) -> None:
 
 @prevents("one change at a time", "election_safety", 1, 2, 3)
 def _(play: Play) -> None:
-    """Leader 1 removes two servers at once, with server 3 only; that one then wins with the vote of server 2, as if nothing had changed."""
+    """Leader 1 removes two servers at once, with server 3 only; that one then wins with the vote of
+    server 2, as if nothing had changed.
+    """
     play.lead(1, 2)
     play.keep(1)
     play.copy(1, 3)
@@ -261,7 +276,9 @@ def _(play: Play) -> None:
 
 @prevents("a simple change concerns one voter", "election_safety", 1, learners=(2,))
 def _(play: Play) -> None:
-    """Server 1 puts server 2 in its own place; it crashes and does not know that this is committed, and both lead alone."""
+    """Server 1 puts server 2 in its own place; it crashes and does not know that this is committed,
+    and both lead alone.
+    """
     hand_over(play, joint=False)
     play.breach("apply_change", 1)
     follow(play)
@@ -283,7 +300,9 @@ def _(play: Play) -> None:
 
 @prevents("apply committed changes only", "election_safety", 1, learners=(2,))
 def _(play: Play) -> None:
-    """Server 2 applies the end of the joint configuration that only leader 1 has proposed, and not yet on its disk."""
+    """Server 2 applies the end of the joint configuration that only leader 1 has proposed, and not
+    yet on its disk.
+    """
     hand_over(play, joint=True)
     play.take("apply_change", 1)
     follow(play)
@@ -297,6 +316,8 @@ def _(play: Play) -> None:
 
 
 def come_back(play: Play) -> None:
-    """Server 1 comes back with the configuration of the beginning, does not know more than its first entry to be committed, and leads."""
+    """Server 1 comes back with the configuration of the beginning, does not know more than its
+    first entry to be committed, and leads.
+    """
     play.crash(1, commit=1)
     play.lead(1)

@@ -1,4 +1,6 @@
-"""Consensus, Voting and Paxos: state counts, properties, rules that matter, and each refining the one above."""
+"""Consensus, Voting and Paxos: state counts, properties, rules that matter, and each refining the
+one above.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""What DeployedRaft allows and forbids with members, reads and leases, in the huge scope of a recorded run."""
+"""What DeployedRaft allows and forbids with members, reads and leases, in the huge scope of a
+recorded run.
+"""
 
 import pytest
 

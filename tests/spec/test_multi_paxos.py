@@ -1,4 +1,6 @@
-"""Multi-Paxos and what it refines: counts, what each rule prevents, witnesses, and the refinement on every step."""
+"""Multi-Paxos and what it refines: counts, what each rule prevents, witnesses, and the refinement
+on every step.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Quorum systems: their members, whether they intersect, whether permutations leave them as they are."""
+"""Quorum systems: their members, whether they intersect, whether permutations leave them as they
+are.
+"""
 
 from __future__ import annotations
 

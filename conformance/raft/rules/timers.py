@@ -26,7 +26,10 @@ from impl.host import events
 from impl.raft import Config, Raft, Ready, Role, messages
 from model_check.behaviour.wording import counted
 
-MUST = "An election timer restarts when the node answers its leader, grants a vote, or stands for election (Raft, Figure 2)."
+MUST = (
+    "An election timer restarts when the node answers its leader, grants a vote, "
+    "or stands for election (Raft, Figure 2)."
+)
 MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
 ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
 ONLY_VOTERS = "Only voters stand, and those who have just been removed (dissertation, 4.2.2)."

@@ -60,7 +60,10 @@ class Watch:
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
-        """Check the node after an event. Returns its belief if that is new, for the spec to judge."""
+        """Check the node after an event.
+
+        Returns its belief if that is new, for the spec to judge.
+        """
         n, rules = event.host, self._rules
         before, self._view = self._view, view
         message = event.message if type(event) is events.Deliver else None

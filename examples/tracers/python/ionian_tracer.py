@@ -1,7 +1,8 @@
 """A tracer for Ionian. Copy this file into your Raft, and call it where docs/traces.md says.
 
-A state is a dictionary with term, voted_for, role, last_log_index, last_log_term and commit_index, and snapshot_index if there is a snapshot.
-A message is one with kind, from, to, term, and the fields of its kind.
+A state is a dictionary with term, voted_for, role, last_log_index, last_log_term and commit_index,
+and snapshot_index if there is a snapshot. A message is one with kind, from, to, term, and the
+fields of its kind.
 """
 
 import json
@@ -9,9 +10,12 @@ import threading
 
 
 class Tracer:
-    """Write the trace of all nodes of a process. The lock protects only the file: add no lock to your Raft for it.
+    """Write the trace of all nodes of a process.
 
-    An old file is overwritten, so give a restarted process a new one. Other fields of the header, such as voters, may follow the nodes.
+    The lock protects only the file: add no lock to your Raft for it.
+
+    An old file is overwritten, so give a restarted process a new one. Other fields of the header,
+    such as voters, may follow the nodes.
     """
 
     def __init__(self, path, nodes, **header):
@@ -24,7 +28,9 @@ class Tracer:
         self._log("start", node, state)
 
     def step(self, node, state, entries=()):
-        """Log a node that has done anything but handle a message. A step without a change is left out.
+        """Log a node that has done anything but handle a message.
+
+        A step without a change is left out.
 
         The entries, each [term, command], are those that the node appended as leader.
         """
@@ -35,7 +41,10 @@ class Tracer:
         self._log("receive", node, state, message, entries)
 
     def receive_elsewhere(self, node, message):
-        """Log a message that another thread has handled than the one that owns the state. It repeats the owner's last state."""
+        """Log a message that another thread has handled than the one that owns the state.
+
+        It repeats the owner's last state.
+        """
         self._log("receive", node, None, message)
 
     def send(self, message):

@@ -1,9 +1,11 @@
-"""An example of the tracer: three nodes of PySyncObj in one process, and a network that breaks connections.
+"""An example of the tracer: three nodes of PySyncObj in one process, and a network that breaks
+connections.
 
 pip install pysyncobj==0.3.17
 python pysyncobj_cluster.py SEED run.ndjson [BYTES IN A COMMAND]
 
-The library's log begins with an entry of its own, at index 1 and term 0. The trace leaves it out, so each index is one less here.
+The library's log begins with an entry of its own, at index 1 and term 0. The trace leaves it out,
+so each index is one less here.
 """
 
 import hashlib

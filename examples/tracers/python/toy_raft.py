@@ -1,4 +1,6 @@
-"""A toy Raft: three nodes, a network that loses, repeats and reorders messages, and disks that survive crashes."""
+"""A toy Raft: three nodes, a network that loses, repeats and reorders messages, and disks that
+survive crashes.
+"""
 
 import json
 import random

@@ -47,9 +47,15 @@ def names_pattern(*names: str) -> str:
 
 
 _SIGNS = {
-    Format.TRACE: f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}).*{field_pattern('voted_for')}",
+    Format.TRACE: (
+        f"{field_pattern('format', 'ionian')}|^(?=.*{field_pattern('event')}"
+        f").*{field_pattern('voted_for')}"
+    ),
     Format.ETCD: field_pattern("tag", "trace"),
-    Format.HISTORY: f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}).*{field_pattern('client|invoked|arguments')}",
+    Format.HISTORY: (
+        f"^.{field_pattern('fault')}|^(?=.*{field_pattern('operation')}"
+        f").*{field_pattern('client|invoked|arguments')}"
+    ),
     Format.JEPSEN_JSON: (
         f"^(?=.*{field_pattern('process')}).*{field_pattern('type', ':?(?:invoke|ok|fail|info)')}"
     ),
@@ -60,7 +66,10 @@ _HEAD = 1 << 16
 
 
 def detect(file: InputFile, among: Collection[Format] = tuple(Format)) -> Format | None:
-    """The format of a file; None if no line shows one. Of the formats in a log, only `among` count."""
+    """The format of a file; None if no line shows one.
+
+    Of the formats in a log, only `among` count.
+    """
     head = file.head(_HEAD)  # a document may be one very long line
     if re.match(r'\s*\{\s*"(#meta|vars|states)"', head):
         return Format.ITF

@@ -89,7 +89,10 @@ def caveats_of_reading(skipped: Skipped, cut_off: int | None, is_renumbered: boo
 
 
 class _Decompressed(io.RawIOBase):
-    """The contents of a .gz file, as far as it is complete. The file of a killed process may break off."""
+    """The contents of a .gz file, as far as it is complete.
+
+    The file of a killed process may break off.
+    """
 
     def __init__(self, file: gzip.GzipFile) -> None:
         self.file, self.begun, self.breaks_off = file, False, False

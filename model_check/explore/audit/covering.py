@@ -24,7 +24,10 @@ class CoveringAudit:
         return covers(self.reference.reduction, kept, dropped)
 
     def demand_covered(self, kept: State, dropped: State) -> State:
-        """The renaming of a dropped state that `kept` covers. Raises AuditError if there is none."""
+        """The renaming of a dropped state that `kept` covers.
+
+        Raises AuditError if there is none.
+        """
         for renamed in itertools.chain([dropped], self._with_core_of(kept, dropped)):
             if self.covers(kept, renamed):
                 return renamed

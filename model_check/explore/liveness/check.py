@@ -19,7 +19,11 @@ from spec.language import IonianError, Protocol
 
 
 def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
-    """The temporal properties to check. None if the search is reduced or bounded. Raises IonianError if one was asked for by name nevertheless."""
+    """The temporal properties to check.
+
+    None if the search is reduced or bounded. Raises IonianError if one was asked for by name
+    nevertheless.
+    """
     names = tuple(
         p.name
         for p in temporal(protocol)
@@ -36,17 +40,23 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
     found = [option for option, used in hinders.items() if used]
     if found and names and options.properties is not None:
         raise IonianError(
-            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. Leave {found[0]} out."
+            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. "
+            f"Leave {found[0]} out."
         )
     if options.unfair and (found or not names):
         raise IonianError(
-            f"--unfair is about liveness, and this search checks none. Leave {found[0] if names else '--unfair'} out."
+            "--unfair is about liveness, and this search checks none. "
+            f"Leave {found[0] if names else '--unfair'} out."
         )
     return () if found else names
 
 
 def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...]) -> Outcome:
-    """Check safety. If it holds, look for a fair behaviour that violates one of the temporal properties. CPython replays it."""
+    """Check safety.
+
+    If it holds, look for a fair behaviour that violates one of the temporal properties. CPython
+    replays it.
+    """
     fairness = Fairness(protocol, options.unfair)
 
     def limit_time() -> None:

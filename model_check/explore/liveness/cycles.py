@@ -1,7 +1,9 @@
-"""Algorithms on graphs, on plain arrays. The native engine compiles them with its program; the interpreter runs them as they are.
+"""Algorithms on graphs, on plain arrays.
 
-`first[v]` to `first[v + 1]` are the numbers of the edges from state v, and `targets` has the state that each edge leads to. Only states with
-`allowed[v] != 0` are visited.
+The native engine compiles them with its program; the interpreter runs them as they are.
+
+`first[v]` to `first[v + 1]` are the numbers of the edges from state v, and `targets` has the state
+that each edge leads to. Only states with `allowed[v] != 0` are visited.
 """
 
 from __future__ import annotations
@@ -20,7 +22,10 @@ def components(
     way: Any,
     at: Any,
 ) -> int:
-    """Number the strongly connected components (Tarjan, without recursion). Writes -1 for states that are not allowed. Returns their number."""
+    """Number the strongly connected components (Tarjan, without recursion).
+
+    Writes -1 for states that are not allowed. Returns their number.
+    """
     # A state that is finished or not allowed comes last in the order, so it lowers no other.
     last = allowed.size + 1
     for v in range(allowed.size):
@@ -66,10 +71,11 @@ def components(
 def nearest(
     first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count: int, parent: Any
 ) -> Any:
-    """The first state with `goal[v] != 0` that breadth-first search finds from the first `count` states of `queue`; -1 if there is none.
+    """The first state with `goal[v] != 0` that breadth-first search finds from the first `count`
+    states of `queue`; -1 if there is none.
 
-    `parent` has the number of the edge that led to each visited state, -2 for the first ones, and -1 for all others. So it also says what can be
-    reached.
+    `parent` has the number of the edge that led to each visited state, -2 for the first ones, and
+    -1 for all others. So it also says what can be reached.
     """
     for v in range(allowed.size):
         parent[v] = -1
@@ -93,7 +99,10 @@ def nearest(
 def conditions(
     first: Any, targets: Any, labels: Any, bits: Any, component: Any, found: Any
 ) -> None:
-    """For each state of a component, the fairness conditions of its steps within the component. Label i stands for the mask `bits[i + 1]`."""
+    """For each state of a component, the fairness conditions of its steps within the component.
+
+    Label i stands for the mask `bits[i + 1]`.
+    """
     for v in range(component.size):
         mask = 0
         if component[v] >= 0:

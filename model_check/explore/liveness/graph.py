@@ -1,4 +1,6 @@
-"""The reachable states and the steps between them, as compact arrays; and the interpreter's way to make them."""
+"""The reachable states and the steps between them, as compact arrays; and the interpreter's way to
+make them.
+"""
 
 from __future__ import annotations
 
@@ -25,11 +27,13 @@ class Graph:
 
     Attributes:
         starts: The number of initial states, which come first.
-        sources: The state that each step leaves, in ascending order. Steps that change nothing are left out.
+        sources: The state that each step leaves, in ascending order. Steps that change nothing are
+            left out.
         targets: The state that it leads to.
         labels: Its label (`Fairness.of`), or -1.
         limits: Pairs of a state and a label whose step would leave the scope there.
-        truth: A row for each state, a column for each instance of a temporal property: 1 if the predicate is true, plus 2 if the premise is.
+        truth: A row for each state, a column for each instance of a temporal property: 1 if the
+            predicate is true, plus 2 if the premise is.
         is_state: Whether the state with this number is this one.
         code: The module that has the functions of `cycles.py`, perhaps compiled.
     """

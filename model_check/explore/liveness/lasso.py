@@ -1,4 +1,6 @@
-"""Turns a lasso of the graph into a trace: CPython takes the steps, and checks that the loop is fair."""
+"""Turns a lasso of the graph into a trace: CPython takes the steps, and checks that the loop is
+fair.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +19,8 @@ def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> 
     trace = taken(protocol, fairness, graph, path)
     if missed := unfair(protocol, fairness, trace):
         raise EngineError(
-            f"internal error: the engine's lasso is not fair to {', '.join(missed)}; please report it with the command"
+            f"internal error: the engine's lasso is not fair to {', '.join(missed)}; "
+            "please report it with the command"
         )
     return trace
 
@@ -38,7 +41,8 @@ def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> T
         )
         if found is None:
             raise EngineError(
-                f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; please report it with the command"
+                f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; "
+                "please report it with the command"
             )
         steps.append(found)
         state = found[1]

@@ -25,7 +25,10 @@ def _mask(wanted: list[bool]) -> int:
 
 @dataclass(frozen=True)
 class Path:
-    """A lasso: the number of its first state, and the numbers of its steps. The last step leads back to the state after `before` steps."""
+    """A lasso: the number of its first state, and the numbers of its steps.
+
+    The last step leads back to the state after `before` steps.
+    """
 
     start: int
     steps: tuple[int, ...]
@@ -40,7 +43,8 @@ class Search:
         self.first = np.searchsorted(
             graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)
         ).astype(np.int64)
-        # Sets of conditions are bit masks: one array for each 62 conditions, because an element has 63 bits.
+        # Sets of conditions are bit masks: one array for each 62 conditions, because an element has
+        # 63 bits.
         self.strong = [
             _mask(fairness.strong[low : low + _WORD])
             for low in range(0, len(fairness.strong), _WORD)
@@ -60,7 +64,9 @@ class Search:
 
     @property
     def ends_of_scope(self) -> int:
-        """The number of components that have no counterexample only because a fair action would leave the scope there."""
+        """The number of components that have no counterexample only because a fair action would
+        leave the scope there.
+        """
         return int(np.count_nonzero(self._ends))
 
     def violation(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
@@ -76,13 +82,17 @@ class Search:
         return self._lasso(seeds, self._reached(seeds, ~holds), everywhere)
 
     def unjudged(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
-        """A lasso that violates a property, and is unfair only to steps that would leave the scope."""
+        """A lasso that violates a property, and is unfair only to steps that would leave
+        the scope.
+        """
         within = copy.copy(self)
         within.possible_beyond = self.possible
         return within.violation(kind, holds, premise)
 
     def _lasso(self, seeds: Mask, region: Mask, needed: Mask) -> Path | None:
-        """A lasso that goes through one of the seeds, then stays in the region, and whose loop has a needed state."""
+        """A lasso that goes through one of the seeds, then stays in the region, and whose loop has
+        a needed state.
+        """
         inside = self._fair_component(region, needed)
         if inside is None:
             return None
@@ -103,7 +113,8 @@ class Search:
 
     def _fair_component(self, region: Mask, needed: Mask) -> Mask | None:
         """The states of the first component that has a fair loop with a needed state."""
-        # A fair loop is also fair if steps out of the scope do not count as possible. So it lies in one of these components.
+        # A fair loop is also fair if steps out of the scope do not count as possible. So it lies in
+        # one of these components.
         within = self._fair_components(self.possible, region, needed)
         fair = self._fair_components(self.possible_beyond, within >= 0, needed)
         if (fair >= 0).any():
@@ -115,7 +126,9 @@ class Search:
         return None
 
     def _fair_components(self, possible: list[Numbers], region: Mask, needed: Mask) -> Numbers:
-        """For each state, the number of its component if that has a fair loop with a needed state; else -1."""
+        """For each state, the number of its component if that has a fair loop with a needed state;
+        else -1.
+        """
         component, *others = self.room
         found, before = np.full(self.graph.size, -1, np.int64), 0
         while region.any():
@@ -186,7 +199,9 @@ class Search:
         return by_label[self.graph.labels + 1]
 
     def _loop(self, entry: int, inside: Mask, needed: Mask) -> tuple[list[int], list[int]]:
-        """Steps from the entry of a fair component to a loop, and the loop, which meets every fairness condition and has a needed state."""
+        """Steps from the entry of a fair component to a loop, and the loop, which meets every
+        fairness condition and has a needed state.
+        """
         graph = self.graph
         quiet = inside & needed
         for mask in self.possible_beyond:

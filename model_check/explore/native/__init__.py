@@ -2,58 +2,71 @@
 
 `ionian check SPEC --print-code` shows the program.
 
-1. `layout.py` packs a state into 63-bit words. A set with up to 63 possible members is a bit mask in one word, with up to 504
-   in several. Members of larger sets are sorted words at the end of the row, its *tail*. An action that builds such a set anew
-   first collects the members elsewhere, because they may depend on the old ones.
-2. `codegen.py` writes the program: a function for each action, the properties, the fingerprint, and the loops of the
-   search. A guard moves up to the outermost loop that binds what it reads, but
-   never above an earlier guard. A guard that may have no value never moves above a set that may be empty, because CPython would
-   not evaluate it there. The state is copied at the first effect, so an action that its first guards forbid copies nothing.
-   `rewrites.py` turns quantified formulas into equal ones that are faster.
-3. `kernel.py` takes up to 65,536 states at a time, for at most half a second, because meanwhile nothing handles Ctrl-C. Its
-   workers *expand* the states and keep successors that are not in the table. They *claim* the fingerprints, each worker in its
-   own part of the table. They *absorb* the new states, whose invariants they check. A single worker claims while it expands.
-4. `explorer.py` keeps the fingerprints of all states, two small numbers for each as a link to its parent, and the rows of two
-   levels only. `on_disk.py` keeps all of these on disk, if asked to (`--save`).
+1. `layout.py` packs a state into 63-bit words. A set with up to 63 possible members is a bit mask
+   in one word, with up to 504 in several. Members of larger sets are sorted words at the end of the
+   row, its *tail*. An action that builds such a set anew first collects the members elsewhere,
+   because they may depend on the old ones.
+2. `codegen.py` writes the program: a function for each action, the properties, the fingerprint, and
+   the loops of the search. A guard moves up to the outermost loop that binds what it reads, but
+   never above an earlier guard. A guard that may have no value never moves above a set that may be
+   empty, because CPython would not evaluate it there. The state is copied at the first effect, so
+   an action that its first guards forbid copies nothing. `rewrites.py` turns quantified formulas
+   into equal ones that are faster.
+3. `kernel.py` takes up to 65,536 states at a time, for at most half a second, because meanwhile
+   nothing handles Ctrl-C. Its workers *expand* the states and keep successors that are not in the
+   table. They *claim* the fingerprints, each worker in its own part of the table. They *absorb* the
+   new states, whose invariants they check. A single worker claims while it expands.
+4. `explorer.py` keeps the fingerprints of all states, two small numbers for each as a link to its
+   parent, and the rows of two levels only. `on_disk.py` keeps all of these on disk, if asked to
+   (`--save`).
 
-If an expression has no value, the program notes the place and goes on within bounds. The interpreter repeats the slice and
-words the error. Random walks use the same splitmix64 generator as the interpreter. They count distinct states by fingerprint,
-but check every state and step that they visit. So a collision can only make the count too small.
+If an expression has no value, the program notes the place and goes on within bounds. The
+interpreter repeats the slice and words the error. Random walks use the same splitmix64 generator as
+the interpreter. They count distinct states by fingerprint, but check every state and step that they
+visit. So a collision can only make the count too small.
 
 **So that results do not depend on timing**
-- Each worker enters its part of the table in order. So the first of equal states wins, without locks.
-- States are numbered breadth-first. A state's link is the number of its children and its position among its parent's
-  successors. Sums of these find the parent: 4 bytes a state.
+- Each worker enters its part of the table in order. So the first of equal states wins, without
+  locks.
+- States are numbered breadth-first. A state's link is the number of its children and its position
+  among its parent's successors. Sums of these find the parent: 4 bytes a state.
 
 **So that it is fast**
-- Removed rules and chosen properties are bit masks at run time, so one program in the cache serves them all.
-  Constraints are compiled only if named.
-- Each worker remembers what it found in a slice. Two thirds of the duplicates came from one worker: for Paxos with 4 ballots,
-  8.6 million fingerprints are claimed instead of 24.4 million.
-- The table is larger than the caches, so the places for a batch of fingerprints are fetched before the first is decided on.
-- Places in the table rise with the fingerprint. So growing is one sweep through memory, and a large table can grow by a
-  quarter.
-- Steps that change nothing are checked once a state and never looked up. If messages never disappear, most steps are of this
-  kind.
-- Symmetry takes the least fingerprint among a state's permutations. It sorts the elements by signatures, and permutes only
-  ties. The least one is hashed once more: it is near 0, and the table would fill up at one end.
+- Removed rules and chosen properties are bit masks at run time, so one program in the cache serves
+  them all. Constraints are compiled only if named.
+- Each worker remembers what it found in a slice. Two thirds of the duplicates came from one worker:
+  for Paxos with 4 ballots, 8.6 million fingerprints are claimed instead of 24.4 million.
+- The table is larger than the caches, so the places for a batch of fingerprints are fetched before
+  the first is decided on.
+- Places in the table rise with the fingerprint. So growing is one sweep through memory, and a large
+  table can grow by a quarter.
+- Steps that change nothing are checked once a state and never looked up. If messages never
+  disappear, most steps are of this kind.
+- Symmetry takes the least fingerprint among a state's permutations. It sorts the elements by
+  signatures, and permutes only ties. The least one is hashed once more: it is near 0, and the table
+  would fill up at one end.
 
 **So that it compiles soon**
-- `lowering.py` writes LLVM's code straight from the program's syntax tree. The plain alternative is Numba. For Paxos it took 6.9 s
-  of processor time: 4.2 s to infer types and write LLVM's code, and 2.7 s in LLVM. This way takes 0.14 s, or 0.7 s with optimizing.
-- `compiler.py` optimizes only the loops that run for long, and keeps each of them in the cache by itself.
+- `lowering.py` writes LLVM's code straight from the program's syntax tree. The plain alternative is
+  Numba. For Paxos it took 6.9 s of processor time: 4.2 s to infer types and write LLVM's code, and
+  2.7 s in LLVM. This way takes 0.14 s, or 0.7 s with optimizing.
+- `compiler.py` optimizes only the loops that run for long, and keeps each of them in the cache by
+  itself.
 
-**Limits.** A value has at most 63 bits. For a larger one, the interpreter takes over, with a warning. Symmetry tries at most 50,000
-permutations, and is rejected if the quorum system tells elements apart.
+**Limits.** A value has at most 63 bits. For a larger one, the interpreter takes over, with a
+warning. Symmetry tries at most 50,000 permutations, and is rejected if the quorum system tells
+elements apart.
 
-**Memory.** Up to 4,194,304 places the table is at most half full, for speed. A larger one grows by a quarter when it is 0.84
-full, so a state takes at most 16 bytes with its links. Two levels of rows come on top. The old table gives its memory back while
-the new one fills. `--max-memory` limits the whole process, with Python and the compiler: before each slice, the search adds what
-the slice may need, and ends as INCONCLUSIVE if that is too much.
+**Memory.** Up to 4,194,304 places the table is at most half full, for speed. A larger one grows by
+a quarter when it is 0.84 full, so a state takes at most 16 bytes with its links. Two levels of rows
+come on top. The old table gives its memory back while the new one fills. `--max-memory` limits the
+whole process, with Python and the compiler: before each slice, the search adds what the slice may
+need, and ends as INCONCLUSIVE if that is too much.
 
 Also in this folder:
 
-- `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders and statements.
+- `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders
+  and statements.
 - `probe.py`: asks the machine code about the states that CPython audits.
 - `ranges.py`: shows that no number overflows, and that no index lies beyond a table.
 - `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
@@ -62,8 +75,10 @@ Also in this folder:
 - `covering/`: the search with covering, which has its own loops.
 - `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
 - `cache.py`: another name of `explore/cache.py`.
-- `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many machines.
-- `random_walks.py`, `walk_kernel.py`, `audited_walks.py`: random walks, and the sample for their audit.
+- `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many
+  machines.
+- `random_walks.py`, `walk_kernel.py`, `audited_walks.py`: random walks, and the sample for their
+  audit.
 - `state_graph.py`: the graph for liveness.
 """
 

@@ -34,7 +34,9 @@ def write_actions(
     fairness: Fairness | None = None,
     translator: Callable[..., ActionTranslator] | None = None,
 ) -> None:
-    """Write one function for each action, and `successors`, which calls them in order. The names begin with `prefix`.
+    """Write one function for each action, and `successors`, which calls them in order.
+
+    The names begin with `prefix`.
 
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
     """
@@ -55,7 +57,9 @@ def write_actions(
 
 
 class ActionTranslator(Translator):
-    """Writes one action: loops over its parameters, guards in the outermost loop that binds what they read, then effects."""
+    """Writes one action: loops over its parameters, guards in the outermost loop that binds what
+    they read, then effects.
+    """
 
     def __init__(self, writer: Writer, number: int, fair: Declaration | None) -> None:
         super().__init__(writer, BEFORE)
@@ -64,7 +68,10 @@ class ActionTranslator(Translator):
         """The code for each parameter. A procedure has names of its own."""
 
     def leave_if(self, condition: str) -> None:
-        """End the action if it leaves the scope, and note the state. EV has a word for this after the counts of all actions."""
+        """End the action if it leaves the scope, and note the state.
+
+        EV has a word for this after the counts of all actions.
+        """
         with self.writer.block(f"if {condition}:"):
             self.writer.line(f"EV[{len(self.layout.protocol.ir.actions) + self.number}] = p + 1")
             if self.fair is not None:
@@ -79,7 +86,9 @@ class ActionTranslator(Translator):
         self.writer.line(f"notes[{ROWS}] += 1")
 
     def _origin(self) -> str:
-        """The code for the origin of a row: the state, the position of the step, its label, and the action."""
+        """The code for the origin of a row: the state, the position of the step, its label, and the
+        action.
+        """
         label = "0"
         if self.fair is not None:
             for name, size in self.fair.parameters:
@@ -230,7 +239,11 @@ class ActionTranslator(Translator):
     # --- sets that need more than one word
 
     def _store_large(self, slot: Slot, s: ir.Store) -> None:
-        """Assign to a large set. The new value may depend on the old one, so first note the members that are added or removed."""
+        """Assign to a large set.
+
+        The new value may depend on the old one, so first note the members that are added or
+        removed.
+        """
         self._copy()
         operator, members = "", s.value
         if (
@@ -248,7 +261,9 @@ class ActionTranslator(Translator):
             self._change(slot, "C[C.size - 1 - j]", adds=operator != "-")
 
     def _keep(self, count: str, word: str) -> None:
-        """Keep a word at the far end of the successors' array, if that array and the row have room for it."""
+        """Keep a word at the far end of the successors' array, if that array and the row have room
+        for it.
+        """
         self.writer.when(
             f"c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size",
             f"notes[{FULL}] = 1",
@@ -286,7 +301,8 @@ class ActionTranslator(Translator):
                     each(self.names[binder.name])
             case _:
                 raise NotCompilable(
-                    f"{short_path(str(members.place))}: the native engine makes large sets only from variables and comprehensions"
+                    f"{short_path(str(members.place))}: the native engine makes large sets only "
+                    "from variables and comprehensions"
                 )
 
     def _where(
@@ -313,12 +329,14 @@ class ActionTranslator(Translator):
         """Add a member to a large set, or remove it."""
         if slot.form == "tail":
             self.writer.line(
-                f"m, th = tail_{'insert' if adds else 'remove'}(C, c + {self.layout.fixed_words}, m, {place}, th)"
+                f"m, th = tail_{'insert' if adds else 'remove'}(C, c + {self.layout.fixed_words}, "
+                f"m, {place}, th)"
             )
         else:
             bit = self.writer.local(place, "bit")
             self.writer.line(
-                f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << ({bit} % {WORD_BITS}))"
+                f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << "
+                f"({bit} % {WORD_BITS}))"
             )
 
     # --- adding and removing one member
@@ -345,11 +363,12 @@ def _writes(s: ir.Statement) -> bool:
 def _split(act: ir.Action, labelled: bool) -> tuple[list[list[ir.Statement]], list[ir.Statement]]:
     """The leading guards and lets by loop level, then the remaining statements.
 
-    Each stands at the first level that binds its parameters and keeps the order of the guards. If steps out of the scope are `labelled`, such a
-    statement needs all parameters.
+    Each stands at the first level that binds its parameters and keeps the order of the guards. If
+    steps out of the scope are `labelled`, such a statement needs all parameters.
     """
     names = [b.name for b in act.parameters]
-    # CPython evaluates nothing below a set that is empty. So an expression that may have no value, or leave the scope, must not move above such a set.
+    # CPython evaluates nothing below a set that is empty. So an expression that may have no value,
+    # or leave the scope, must not move above such a set.
     sure = max(
         (i + 1 for i, b in enumerate(act.parameters) if isinstance(b.domain, ir.SetDomain)),
         default=0,

@@ -1,4 +1,6 @@
-"""What a search keeps of its states: the rows of a level, in chunks, and a link from each state to its parent."""
+"""What a search keeps of its states: the rows of a level, in chunks, and a link from each state to
+its parent.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +21,9 @@ Positions = npt.NDArray[np.uint16]
 Marks = npt.NDArray[np.bool_]
 FINGERPRINT = np.dtype("V12")
 Fingerprints = npt.NDArray[np.void]
-"""Wide fingerprints, as they are in files and on the network. Compiled code sees three numbers of 32 bits for each."""
+"""Wide fingerprints, as they are in files and on the network. Compiled code sees three numbers of
+32 bits for each.
+"""
 
 SLICE = 65_536
 """The most states that the explorer expands at a time."""
@@ -63,7 +67,10 @@ class Chunk:
 
 @dataclass
 class OnDisk:
-    """Items `start` to `start + count - 1` of a file. `np.asarray` reads them, and raises IonianError if they are gone."""
+    """Items `start` to `start + count - 1` of a file.
+
+    `np.asarray` reads them, and raises IonianError if they are gone.
+    """
 
     path: Path
     dtype: np.dtype[Any]
@@ -124,8 +131,8 @@ def _offsets(lengths: Words) -> Words:
 def coalesced(chunks: list[Chunk | Spilled], pool: Executor | None = None) -> list[Chunk | Spilled]:
     """The same states in fewer chunks, taken out of the list.
 
-    Neighbours are joined up to about half a slice, so no round is nearly empty, and few rows are copied. The threads of a `pool` copy side
-    by side, up to a whole slice.
+    Neighbours are joined up to about half a slice, so no round is nearly empty, and few rows are
+    copied. The threads of a `pool` copy side by side, up to a whole slice.
     """
     chunks.reverse()
     groups: list[list[Chunk] | Spilled] = []
@@ -164,14 +171,18 @@ def joined(chunks: list[Chunk]) -> Chunk:
 
 @dataclass
 class Links:
-    """For each state in breadth-first order: its number of children and its position among its parent's successors."""
+    """For each state in breadth-first order: its number of children and its position among its
+    parent's successors.
+    """
 
     first: int = 0
     children: list[Positions | OnDisk] = field(default_factory=list)
     positions: list[Positions | OnDisk] = field(default_factory=list)
 
     def path(self, state: int) -> tuple[int, ...]:
-        """The number of the first state, then the positions of the steps that lead to this state."""
+        """The number of the first state, then the positions of the steps that lead to
+        this state.
+        """
         steps: list[int] = []
         bounds = np.cumsum([0, *(len(p) for p in self.positions)])
         sums = np.cumsum([0, *(int(np.asarray(c).sum(dtype=np.int64)) for c in self.children)])

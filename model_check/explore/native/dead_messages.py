@@ -1,7 +1,9 @@
-"""Writes the functions that remove dead messages from a row (`model_check/explore/reduction/dead_messages.py`).
+"""Writes the functions that remove dead messages from a row
+(`model_check/explore/reduction/dead_messages.py`).
 
-The tables depend on the rules removed. So they are data in `notes`, after the masks, and one program serves all rules. For each receipt
-in order, `notes` has its answers (the number of the variable and the message's code), then its table.
+The tables depend on the rules removed. So they are data in `notes`, after the masks, and one
+program serves all rules. For each receipt in order, `notes` has its answers (the number of the
+variable and the message's code), then its table.
 """
 
 from __future__ import annotations
@@ -37,7 +39,10 @@ def tables(layout: Layout, receipts: Receipts) -> list[int]:
 
 
 def answer_code(layout: Layout, type_: Type, value: Any) -> int:
-    """The code of a message that is given by its fields' values. For a small type, this is the message's number among all values."""
+    """The code of a message that is given by its fields' values.
+
+    For a small type, this is the message's number among all values.
+    """
     if not isinstance(type_, RecordType):
         return values(layout.protocol, type_).index(value)
     return sum(
@@ -47,7 +52,8 @@ def answer_code(layout: Layout, type_: Type, value: Any) -> int:
 
 
 def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None = None) -> None:
-    """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the tail's new length and hash.
+    """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the
+    tail's new length and hash.
 
     Answers may also be in the `others`, whose functions `gone_VARIABLE` the caller writes.
     """
@@ -65,7 +71,9 @@ def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None
 
 
 class _Gone:
-    """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is dead."""
+    """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is
+    dead.
+    """
 
     def __init__(self, writer: Writer, variable: str, receipts: Receipts) -> None:
         self.writer, self.layout, self.variable, self.receipts = (
@@ -93,14 +101,17 @@ class _Gone:
                 self._answered(receipt, offset)
 
     def _answered(self, receipt: Receipt, offset: int) -> None:
-        """Write the case ANSWERED: the message is live unless the answer has been sent, or is dead itself."""
+        """Write the case ANSWERED: the message is live unless the answer has been sent, or is dead
+        itself.
+        """
         self.writer.line(f"a = {offset} + 2 * (fate - {ANSWERED})")
         names = list(self.layout.slots)
         for variable in dict.fromkeys(v for v, _ in receipt.answers):
             slot = self.layout.slots[variable]
             with self.writer.block(f"if notes[a] == {names.index(variable)}:"):
                 self.writer.line("y = notes[a + 1]")
-                missing = f"not {self.translator.contains(ir.Read(type=slot.variable.type, variable=variable), 'y')}"
+                sent = ir.Read(type=slot.variable.type, variable=variable)
+                missing = f"not {self.translator.contains(sent, 'y')}"
                 if variable in self.receipts:
                     missing += f" and not gone_{variable}(y, S, o, n, notes)"
                 self.writer.when(missing, "return False")
@@ -135,7 +146,8 @@ def _take_out(writer: Writer, slot: Slot) -> None:
         with writer.block("for j in range(m):"):
             writer.line(f"w = C[c + {fixed} + j]")
             with writer.block(
-                f"if w >> {TAG_SHIFT} == {slot.tag} and {gone}(w & {(1 << TAG_SHIFT) - 1}, C, c, m, notes):"
+                f"if w >> {TAG_SHIFT} == {slot.tag} and {gone}(w & {(1 << TAG_SHIFT) - 1}, C, "
+                "c, m, notes):"
             ):
                 writer.line("th -= mix(w)")
             with writer.block("else:"):

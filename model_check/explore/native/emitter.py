@@ -1,4 +1,6 @@
-"""Lines of generated code: indentation, fresh names, constant tables, and the places of expressions that may have no value."""
+"""Lines of generated code: indentation, fresh names, constant tables, and the places of expressions
+that may have no value.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +14,16 @@ from spec.language import ir
 from spec.language.types import Type
 
 SWITCHES = 62
-"""The number of rules, properties or constraints that a mask chooses at run time. The next bit asks for deadlocks."""
+"""The number of rules, properties or constraints that a mask chooses at run time. The next bit asks
+for deadlocks.
+"""
 
 
 @dataclass(frozen=True)
 class Row:
-    """The place of a state in the generated code: array, offset of its first word, length of its tail."""
+    """The place of a state in the generated code: array, offset of its first word, length of its
+    tail.
+    """
 
     array: str
     offset: str
@@ -58,7 +64,11 @@ class Writer:
 
     @contextmanager
     def loop(self, head: str) -> Iterator[None]:
-        """A loop inside an action's body. If the action fails in it, `leave` ends the loops one by one, and the rest of them is not evaluated."""
+        """A loop inside an action's body.
+
+        If the action fails in it, `leave` ends the loops one by one, and the rest of them is not
+        evaluated.
+        """
         before, self.leaves = self.leaves, False
         self.loops += 1
         with self.block(head):
@@ -72,7 +82,9 @@ class Writer:
         self.leaves = self.leaves or before
 
     def leave(self) -> None:
-        """End the action, which has failed here: leave the innermost loop, or go on with the next arguments."""
+        """End the action, which has failed here: leave the innermost loop, or go on with the next
+        arguments.
+        """
         if self.loops:
             self.leaves = True
             self.line("leaves = True")
@@ -101,14 +113,20 @@ class Writer:
         return f"{stem}{self._fresh}"
 
     def table(self, name: str, values: list[int]) -> str:
-        """Define a constant array of the program. Returns its name, which is longer if another table has this one."""
+        """Define a constant array of the program.
+
+        Returns its name, which is longer if another table has this one.
+        """
         while self.tables.setdefault(name, values) != values:
             name += "_"
         return name
 
 
 def switch(mask: int | str, number: int, on: bool) -> str:
-    """Source of the test whether a bit is set in a mask of the notes. Beyond the bits of a word, the answer is compiled in."""
+    """Source of the test whether a bit is set in a mask of the notes.
+
+    Beyond the bits of a word, the answer is compiled in.
+    """
     return f"notes[{mask}] & {1 << number} != 0" if number < SWITCHES else str(on)
 
 

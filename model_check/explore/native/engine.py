@@ -1,4 +1,6 @@
-"""The parts that native search and native random walks share: the compiled program, the table of fingerprints, decoding of rows."""
+"""The parts that native search and native random walks share: the compiled program, the table of
+fingerprints, decoding of rows.
+"""
 
 from __future__ import annotations
 
@@ -38,12 +40,16 @@ SMALL_TABLE = 1 << 22
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16
 PIECE = 1 << 20
-"""The number of places that move into a larger table before their memory goes back to the system."""
+"""The number of places that move into a larger table before their memory goes back to
+the system.
+"""
 
 
 @contextmanager
 def generating() -> Iterator[None]:
-    """Turn any failure to generate or compile code into NotCompilable, so that the interpreter answers."""
+    """Turn any failure to generate or compile code into NotCompilable, so that the interpreter
+    answers.
+    """
     try:
         yield
     except (IonianError, MemoryError):
@@ -85,7 +91,9 @@ class Engine:
             loops()
 
     def _masks(self) -> tuple[int, ...]:
-        """Bit masks of the rules removed, and of the state properties, step properties and constraints wanted. Bits are numbers in the program."""
+        """Bit masks of the rules removed, and of the state properties, step properties and
+        constraints wanted. Bits are numbers in the program.
+        """
 
         def mask(names: list[str], wanted: Callable[[str], bool]) -> int:
             return sum(1 << i for i, name in enumerate(names[:SWITCHES]) if wanted(name))
@@ -114,7 +122,9 @@ class Engine:
         return notes
 
     def tries_of_its_own(self) -> Words:
-        """New counts of argument tuples for a worker, with room for what `kernel.py` notes after them."""
+        """New counts of argument tuples for a worker, with room for what `kernel.py` notes after
+        them.
+        """
         return padded(2 * len(self.actions) + 2)
 
     def clear(self, notes: Words) -> None:
@@ -137,7 +147,9 @@ class Engine:
         return self.layout.unpack_state([int(x) for x in row])
 
     def bad(self, notes: Words) -> tuple[int, str] | None:
-        """The first violation in the notes: its place (parent << 16 | position of the step) and the property. Steps come before states."""
+        """The first violation in the notes: its place (parent << 16 | position of the step) and the
+        property. Steps come before states.
+        """
         found: list[tuple[int, int, str]] = []
         if notes[kernel.STEP_BAD] != kernel.NONE:
             found.append(
@@ -164,11 +176,15 @@ class Engine:
         """Raise ScopeError if a state has more steps than positions can number."""
         if notes[kernel.POSITION] > kernel.MOST_SUCCESSORS:
             raise NotCompilable(
-                f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, the most for the native engine"
+                f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, "
+                "the most for the native engine"
             )
 
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
-        """Run the interpreter from some states. It raises SpecError at the first expression without a value."""
+        """Run the interpreter from some states.
+
+        It raises SpecError at the first expression without a value.
+        """
         plain = replace(
             self.options,
             start=states,
@@ -219,16 +235,21 @@ def _stop(of_workers: WeakValueDictionary[int, Words]) -> None:
 
 
 class BatchLimit:
-    """The number of states that compiled code processes in one call: limited, and chosen to take about half a second.
+    """The number of states that compiled code processes in one call: limited, and chosen to take
+    about half a second.
 
-    During a call, nothing handles Ctrl-C, progress or the memory limit. At a large scope, a single state may take a worker long.
+    During a call, nothing handles Ctrl-C, progress or the memory limit. At a large scope, a single
+    state may take a worker long.
     """
 
     def __init__(self, most: int) -> None:
         self.most, self.size = most, min(most, FIRST_SLICE)
 
     def took(self, states: int, seconds: float) -> None:
-        """Choose the next number from the time of the last states. It grows at most fourfold, because the next states may take longer."""
+        """Choose the next number from the time of the last states.
+
+        It grows at most fourfold, because the next states may take longer.
+        """
         if states:
             self.size = max(
                 1,
@@ -237,7 +258,9 @@ class BatchLimit:
 
 
 class Places:
-    """The places of a table: pages straight from the system, which can go back to it piece by piece."""
+    """The places of a table: pages straight from the system, which can go back to it piece by
+    piece.
+    """
 
     def __init__(self, count: int, wide: bool = False) -> None:
         self.width = 12 if wide else 8
@@ -245,7 +268,10 @@ class Places:
         self.prints: Prints = np.frombuffer(self.pages, np.uint32 if wide else np.uint64)
 
     def release(self, low: int, high: int) -> None:
-        """Give the whole pages among the places low..high-1 back to the system. Their fingerprints are lost."""
+        """Give the whole pages among the places low..high-1 back to the system.
+
+        Their fingerprints are lost.
+        """
         if sys.platform != "win32":
             start, end = (
                 -(-self.width * low // mmap.PAGESIZE) * mmap.PAGESIZE,
@@ -256,7 +282,10 @@ class Places:
 
 
 class Table:
-    """The visited set: fingerprints in shards, one for each worker. With the links of a trace, a state takes at most 16 bytes."""
+    """The visited set: fingerprints in shards, one for each worker.
+
+    With the links of a trace, a state takes at most 16 bytes.
+    """
 
     def __init__(self, shards: int, code: Any, wide: bool = False) -> None:
         self.code, self.wide = code, wide
@@ -271,7 +300,10 @@ class Table:
     def room_for(
         self, more: int, run: Callable[[Callable[[int], None]], None] | None = None
     ) -> None:
-        """Grow all shards together until `more` fingerprints certainly fit. `run` moves the shards side by side."""
+        """Grow all shards together until `more` fingerprints certainly fit.
+
+        `run` moves the shards side by side.
+        """
         old_size, size = self.shard_size, self._size_for(more)
         if size == old_size:
             return
@@ -290,7 +322,10 @@ class Table:
                 move(shard)
 
     def growth_for(self, more: int) -> int:
-        """The bytes that `room_for` adds. The old places go back to the system while the new ones fill."""
+        """The bytes that `room_for` adds.
+
+        The old places go back to the system while the new ones fill.
+        """
         return self.places.width * self.shards * (self._size_for(more) - self.shard_size)
 
     def _size_for(self, more: int) -> int:
@@ -306,13 +341,18 @@ class Table:
         return int(self._limit(self.shard_size))
 
     def _limit(self, shard_size: int) -> float:
-        """The greatest number of fingerprints at a size. A small table is at most half full, for speed; a large one as full as probing allows."""
+        """The greatest number of fingerprints at a size.
+
+        A small table is at most half full, for speed; a large one as full as probing allows.
+        """
         total = shard_size * self.shards
         return total * (0.5 if total <= SMALL_TABLE else 0.84)
 
 
 class Batch:
-    """Buffers for the successors of one or more states: rows, offsets, hashes of the tails (later fingerprints), and their origins."""
+    """Buffers for the successors of one or more states: rows, offsets, hashes of the tails (later
+    fingerprints), and their origins.
+    """
 
     def __init__(self, words: int, rows: int) -> None:
         self.cand = np.zeros(words, np.int64)

@@ -1,4 +1,7 @@
-"""Translates IR expressions to Python source over codes. `values.py` has those without binders; here binders become loops."""
+"""Translates IR expressions to Python source over codes.
+
+`values.py` has those without binders; here binders become loops.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,9 @@ from spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 _MOST_VOTERS = 8
 """With more, a table of all sets of voters takes too long to make."""
 _Loop = Callable[[str], AbstractContextManager[None]]
-"""Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its parameters."""
+"""Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its
+parameters.
+"""
 
 
 class Translator(Values):
@@ -80,7 +85,9 @@ class Translator(Values):
         )
 
     def _any_by_field(self, tests: ByField) -> str:
-        """`any` over a set of records, some of whose fields are given: masks select the members with these fields."""
+        """`any` over a set of records, some of whose fields are given: masks select the members
+        with these fields.
+        """
         binder = tests.binder
         assert (
             isinstance(binder.domain, ir.SetDomain)
@@ -179,7 +186,10 @@ class Translator(Values):
 
     @contextmanager
     def over(self, binders: tuple[ir.Binder, ...], stop: str = "") -> Iterator[None]:
-        """Write loops over binders around the body. The outer loops end as soon as `stop` is true."""
+        """Write loops over binders around the body.
+
+        The outer loops end as soon as `stop` is true.
+        """
         if not binders:
             yield
             return
@@ -210,7 +220,9 @@ class Translator(Values):
             yield
 
     def range_of(self, domain: ir.Domain) -> int | str:
-        """The number of a domain's elements; for positions, the source of both ends of their range."""
+        """The number of a domain's elements; for positions, the source of both ends of
+        their range.
+        """
         match domain:
             case ir.SortDomain(type=type_):
                 return self.layout.size(type_)
@@ -220,7 +232,10 @@ class Translator(Values):
                 return 1 << self.layout.size(sort)
             case ir.IndexDomain(sequence=sequence):
                 source = self.atom(sequence)
-                return f"{self.first_before(source, sequence.type)} + 1, {self.last(source, sequence.type)} + 1"
+                return (
+                    f"{self.first_before(source, sequence.type)} + 1, "
+                    f"{self.last(source, sequence.type)} + 1"
+                )
             case _:
                 raise AssertionError(domain)
 

@@ -1,20 +1,24 @@
 """The loops of breadth-first search, and the functions that all kinds of search share.
 
-The text of these functions is added to the generated functions `successors`, `check_state`, `check_step`, `note_end`, `only_sends`,
-`expandable`, `print_of` and `extra_of`, and compiled with them. `walk_kernel.py` has the loops of random walks.
-`enter` enters the first states. Then each slice of the frontier goes through three phases, each run
-by all workers:
+The text of these functions is added to the generated functions `successors`, `check_state`,
+`check_step`, `note_end`, `only_sends`, `expandable`, `print_of` and `extra_of`, and compiled with
+them. `walk_kernel.py` has the loops of random walks. `enter` enters the first states. Then each
+slice of the frontier goes through three phases, each run by all workers:
 
-1. `expand`: each worker generates the successors of its part of the slice, and keeps those that may be new.
-2. `claim`: each worker enters the kept states that belong to its shard, in order. The first of equal states wins.
-3. `absorb`: each worker checks the accepted states of its part and closes the gaps. The result is the next frontier, in order.
+1. `expand`: each worker generates the successors of its part of the slice, and keeps those that may
+   be new.
+2. `claim`: each worker enters the kept states that belong to its shard, in order. The first of
+   equal states wins.
+3. `absorb`: each worker checks the accepted states of its part and closes the gaps. The result is
+   the next frontier, in order.
 
-Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_print` fingerprints, `found_meta`
-(parent << 40 | position of the step << 24 | its label << 8 | action),
-and `accepted` flags. `evaluated` counts the argument tuples tried for each action;
-after these, it has for each action the last state in which it would have left the scope, plus 1; then the number of states that end only because
-of the scope, and the first deadlock, plus 1. `notes` has counters, and bit masks of the rules removed
-and of the properties and constraints wanted. So one compiled program serves all of them.
+Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_print` fingerprints,
+`found_meta` (parent << 40 | position of the step << 24 | its label << 8 | action), and `accepted`
+flags. `evaluated` counts the argument tuples tried for each action; after these, it has for each
+action the last state in which it would have left the scope, plus 1; then the number of states that
+end only because of the scope, and the first deadlock, plus 1. `notes` has counters, and bit masks
+of the rules removed and of the properties and constraints wanted. So one compiled program serves
+all of them.
 
 With `GRAPH`, the search also makes the graph for liveness. A step's label is then `Fairness.of`
 plus 1, and a fair step that would leave the scope gives a row without words. `edges` has two words
@@ -52,7 +56,8 @@ MOSTLY_NEW = ACCEPTED
 """Until `absorb`, this note says that several workers leave all look-ups to `claim`."""
 BATCH = 2048
 AHEAD = 256
-# The position of a step, its label and a state's number of children have 16 bits, the number of an action 8.
+# The position of a step, its label and a state's number of children have 16 bits, the number of an
+# action 8.
 MOST_SUCCESSORS = 65_535
 MOST_ACTIONS = 256
 NONE = -1
@@ -76,7 +81,10 @@ FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = TAILS = 0
 
 
 def move_prints(old, low, high, new, shard, new_size):
-    """Copy the fingerprints at the places low..high-1 of one shard into the new, larger table. Their order stays the same."""
+    """Copy the fingerprints at the places low..high-1 of one shard into the new, larger table.
+
+    Their order stays the same.
+    """
     for i in range(low, high):
         mark = print_at(old, i, WIDE)
         if mark != np.uint64(0):
@@ -84,9 +92,11 @@ def move_prints(old, low, high, new, shard, new_size):
 
 
 def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, notes):
-    """Reduce the steps of one state, which are the rows from `first` on: remove their dead messages, and move the rows together.
+    """Reduce the steps of one state, which are the rows from `first` on: remove their dead
+    messages, and move the rows together.
 
-    If a step then only adds messages, it is the only one that stays. Most steps change nothing; these have no dead messages.
+    If a step then only adds messages, it is the only one that stays. Most steps change nothing;
+    these have no dead messages.
     """
     end = cand_at[first]
     for k in range(first, notes[ROWS]):
@@ -124,11 +134,14 @@ def send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes):
 def generate(
     frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved
 ):
-    """Generate the successors of the states from `parent` on, until the batch is full. Returns the first state that is not finished.
+    """Generate the successors of the states from `parent` on, until the batch is full.
 
-    The search stops early at a state if the buffers are too small (`notes[FULL]`), if an expression has no value (`notes[UNDEFINED]`), or if
-    the state has too many steps. `saved` keeps the counts of `evaluated` from before the batch, and from before the present state. They are
-    restored if the work must be repeated.
+    Returns the first state that is not finished.
+
+    The search stops early at a state if the buffers are too small (`notes[FULL]`), if an expression
+    has no value (`notes[UNDEFINED]`), or if the state has too many steps. `saved` keeps the counts
+    of `evaluated` from before the batch, and from before the present state. They are restored if
+    the work must be repeated.
     """
     actions = evaluated.size
     for j in range(actions):
@@ -251,7 +264,10 @@ def add_edge(edges, notes, meta, mark):
 
 
 def read_ahead(prints, low, high, table, shards, shard_size):
-    """Ask for the places of some fingerprints, and for those after them. These loads do not wait for each other."""
+    """Ask for the places of some fingerprints, and for those after them.
+
+    These loads do not wait for each other.
+    """
     for k in range(low, high):
         place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (
             1 + 2 * WIDE
@@ -261,9 +277,11 @@ def read_ahead(prints, low, high, table, shards, shard_size):
 
 
 def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras):
-    """List those of the rows low..high-1 that change the state, and that this worker has not found lately. Returns their number.
+    """List those of the rows low..high-1 that change the state, and that this worker has not found
+    lately. Returns their number.
 
-    Most duplicates are found in `recent`, which fits a core's cache. The loop has no branch that is hard to predict.
+    Most duplicates are found in `recent`, which fits a core's cache. The loop has no branch that is
+    hard to predict.
     """
     count = 0
     for k in range(low, high):
@@ -294,7 +312,10 @@ def keep_unknown(
     shard_size,
     notes,
 ):
-    """Copy the states of a batch that may be new to `found`. A single worker also enters them into the table; several do that in `claim`."""
+    """Copy the states of a batch that may be new to `found`.
+
+    A single worker also enters them into the table; several do that in `claim`.
+    """
     rows, marks, extras = (
         np.empty(AHEAD, np.int64),
         np.empty(AHEAD, np.uint64),
@@ -334,10 +355,14 @@ def keep_unknown(
 
 
 def expand(
-    frontier, offsets, low, high, cand, cand_at, cand_tail, cand_meta, found, found_at, found_print, found_meta, recent,
+    frontier, offsets, low, high, cand, cand_at, cand_tail, cand_meta, found, found_at, found_print,
+    found_meta, recent,
     table, shards, shard_size, notes, evaluated, saved, enabled, seen, edges,
 ):  # fmt: skip
-    """Phase 1: generate and check the steps of the states low..high-1. Stops early at a state if the buffers are nearly full."""
+    """Phase 1: generate and check the steps of the states low..high-1.
+
+    Stops early at a state if the buffers are nearly full.
+    """
     parent = low
     while parent < high:
         first = parent
@@ -395,9 +420,12 @@ def expand(
 
 
 def claim(found_print, accepted, count, table, shard, shards, shard_size, own, own_print, notes):
-    """Phase 2 for one shard: enter its fingerprints into the table, in order. `accepted` says which of them were new.
+    """Phase 2 for one shard: enter its fingerprints into the table, in order.
 
-    `own` and `own_print` are buffers for the positions and the fingerprints that belong to this shard.
+    `accepted` says which of them were new.
+
+    `own` and `own_print` are buffers for the positions and the fingerprints that belong to this
+    shard.
     """
     low = 0
     while low < count:
@@ -423,7 +451,10 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
 def absorb(
     found, found_at, found_meta, accepted, count, low, children, positions, notes, new, seen
 ):
-    """Phase 3: check the accepted states, and move their rows together. Also count the children of each parent."""
+    """Phase 3: check the accepted states, and move their rows together.
+
+    Also count the children of each parent.
+    """
     kept = 0
     for k in range(count):
         if accepted[k]:
@@ -462,7 +493,9 @@ def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
 
 
 def describe(rows, offsets, prints, truth, notes):
-    """For the graph: write the fingerprints of some states, and the truth of the temporal properties' predicates in them."""
+    """For the graph: write the fingerprints of some states, and the truth of the temporal
+    properties' predicates in them.
+    """
     at = 0
     for k in range(prints.size):
         start = offsets[k]
@@ -475,13 +508,19 @@ def describe(rows, offsets, prints, truth, notes):
 
 
 def seek_witnesses(seen, reached, depth):
-    """Call this before a state or step at `depth` is checked. It marks the witnesses that need no check: those reached at this depth or earlier."""
+    """Call this before a state or step at `depth` is checked.
+
+    It marks the witnesses that need no check: those reached at this depth or earlier.
+    """
     for i in range(seen.size):
         seen[i] = 1 if reached[i] <= depth else 0
 
 
 def note_witnesses(seen, reached, depth):
-    """Call this after the check. It stores `depth` for each witness that was reached for the first time, or earlier than before."""
+    """Call this after the check.
+
+    It stores `depth` for each witness that was reached for the first time, or earlier than before.
+    """
     for i in range(seen.size):
         if seen[i] != 0 and reached[i] > depth:
             reached[i] = depth

@@ -1,4 +1,6 @@
-"""An explorer that learns at the end of a level which of the states it found are new: a disk or another machine knows the older ones."""
+"""An explorer that learns at the end of a level which of the states it found are new: a disk or
+another machine knows the older ones.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +32,10 @@ from spec.language import Protocol
 
 @dataclass
 class Found:
-    """The states that a worker found in a slice: their links, actions, fingerprints and rows. `known` marks those that were taken out."""
+    """The states that a worker found in a slice: their links, actions, fingerprints and rows.
+
+    `known` marks those that were taken out.
+    """
 
     children: Positions
     positions: Positions
@@ -55,7 +60,10 @@ class Found:
 
 
 class LateExplorer(Explorer):
-    """One search, with wide fingerprints. Checking an old state a second time does no harm: it was good before."""
+    """One search, with wide fingerprints.
+
+    Checking an old state a second time does no harm: it was good before.
+    """
 
     wide = True
     table: Visited
@@ -71,7 +79,9 @@ class LateExplorer(Explorer):
         return digest([self.program.source.encode(), repr(self.masks).encode()])
 
     def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
-        """Keep what a worker has found until the end of the level: on disk, if there is a folder and a third of the memory is in use."""
+        """Keep what a worker has found until the end of the level: on disk, if there is a folder
+        and a third of the memory is in use.
+        """
         count, kept = int(b.notes[kernel.FOUND]), int(b.notes[kernel.ACCEPTED])
         new = b.accepted[:count]
         actions = b.found_meta[:count].astype(np.uint8)[new]

@@ -1,17 +1,22 @@
-"""The layout of a state in memory: each value is a packed code, each variable a bit field in a few 63-bit words.
+"""The layout of a state in memory: each value is a packed code, each variable a bit field in a few
+63-bit words.
 
-A *code* is a non-negative integer. Its width depends only on the type. Codes of one type are in the order of `sort_key`.
+A *code* is a non-negative integer. Its width depends only on the type. Codes of one type are in the
+order of `sort_key`.
 
 - An element of a sort, an enumeration member, a bool: its number.
 - Option[T]: 0 for None, else 1 + code.
 - A record: the codes of its fields, the first field highest.
 - A map inside another value: the codes of its entries, that of the first key highest.
-- A sequence: (last, entry 1, ..., entry N). A window: (after, last, entry 1, ..., entry N). Empty slots are 0.
-- A set with at most 63 possible members: a bit mask by *rank*. Ranks number the values of a type without gaps.
+- A sequence: (last, entry 1, ..., entry N). A window: (after, last, entry 1, ..., entry N). Empty
+  slots are 0.
+- A set with at most 63 possible members: a bit mask by *rank*. Ranks number the values of a type
+  without gaps.
 
-A state is a row of int64 words. First comes the fixed part: the bit fields. They use at most 63 bits of a word, so no word is negative.
-Then comes the *tail*: the members of all sets that have too many possible members for a mask. Each member is a word with the number of
-its variable on top. These words are in ascending order.
+A state is a row of int64 words. First comes the fixed part: the bit fields. They use at most 63
+bits of a word, so no word is negative. Then comes the *tail*: the members of all sets that have too
+many possible members for a mask. Each member is a word with the number of its variable on top.
+These words are in ascending order.
 """
 
 from __future__ import annotations
@@ -54,8 +59,8 @@ class Slot:
 
     `form` is one of:
 
-    - "fields": one bit field for each entry. Each has `width` bits, with `per_word` entries in a word from `word` on, or all of them in
-      one word from bit `shift` on.
+    - "fields": one bit field for each entry. Each has `width` bits, with `per_word` entries in a
+      word from `word` on, or all of them in one word from bit `shift` on.
     - "bits": one bit for each possible member, `per_word` in a word.
     - "tail": the members are the words of the tail with tag `tag`.
     """
@@ -95,7 +100,8 @@ class Layout:
 
     def _too_large(self, found: str) -> ScopeError:
         return NotCompilable(
-            f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: {found}"
+            f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: "
+            f"{found}"
         )
 
     # --- sizes of types
@@ -113,7 +119,10 @@ class Layout:
         return number_of_keys(type_, self.protocol.context.sizes)
 
     def parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
-        """The lowest bit and the type of each field of a record, or of each entry of a map. The first one stands highest."""
+        """The lowest bit and the type of each field of a record, or of each entry of a map.
+
+        The first one stands highest.
+        """
         types = (
             [t for _, t in type_.fields]
             if isinstance(type_, RecordType)
@@ -141,7 +150,10 @@ class Layout:
                 return self.size(type_) - 1
 
     def width(self, type_: Type) -> int:
-        """The number of bits of a code. Raises ScopeError above 63, because a value must fit in a word."""
+        """The number of bits of a code.
+
+        Raises ScopeError above 63, because a value must fit in a word.
+        """
         match type_:
             case RecordType(fields=fields):
                 bits = sum(self.width(t) for _, t in fields)
@@ -160,7 +172,9 @@ class Layout:
         return bits
 
     def values(self, type_: Type) -> int:
-        """The number of values of a type; 0 if they have no ranks, because the type contains a sequence or a large set."""
+        """The number of values of a type; 0 if they have no ranks, because the type contains a
+        sequence or a large set.
+        """
         match type_:
             case SortType() | EnumType() | BoolType():
                 return self.size(type_)
@@ -228,7 +242,9 @@ class Layout:
         self._share(shared)
 
     def _share(self, shared: list[Slot]) -> None:
-        """Pack the variables that fit in one word each, widest first, into as few words as possible."""
+        """Pack the variables that fit in one word each, widest first, into as few words as
+        possible.
+        """
         used: list[int] = []
         for slot in sorted(shared, key=lambda s: -s.width * s.count):
             bits = slot.width * slot.count
@@ -385,7 +401,8 @@ class Layout:
 
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
-        # The protocol's class makes its states. Type checkers expect the abstract protocol here, because a mapping returns one.
+        # The protocol's class makes its states. Type checkers expect the abstract protocol here,
+        # because a mapping returns one.
         return cast(
             State,
             type(self.protocol).state_of(

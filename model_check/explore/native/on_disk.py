@@ -1,8 +1,9 @@
 """A search that is also on disk. It goes on after any end, and may be larger than memory.
 
-The links of all states are on disk only. If memory is short, so are the rows of a level, and the fingerprints of older states. At
-the end of a level, these files are then read once from front to back (`visited.py`). States that turn out to be old are taken out
-of the level, and out of the figures.
+The links of all states are on disk only. If memory is short, so are the rows of a level, and the
+fingerprints of older states. At the end of a level, these files are then read once from front to
+back (`visited.py`). States that turn out to be old are taken out of the level, and out of the
+figures.
 """
 
 from __future__ import annotations
@@ -33,11 +34,15 @@ SECONDS = 10.0
 """Levels are sealed together if they take less time than this."""
 
 DECIDING = ("eager", "symmetry", "refinement", "properties", "deadlock", "constraints", "ignored")
-"""The options that decide the answer of a search, beside its first states. The number of workers and the limits do not."""
+"""The options that decide the answer of a search, beside its first states. The number of workers
+and the limits do not.
+"""
 
 
 class Resumable(LateExplorer):
-    """A search that begins at the newest checkpoint in the folder of `options.save`, if there is one."""
+    """A search that begins at the newest checkpoint in the folder of `options.save`, if there is
+    one.
+    """
 
     checkpoints: Checkpoints | None = None
     upgrade: Upgrade | None = None
@@ -63,7 +68,9 @@ class Resumable(LateExplorer):
         return self.earlier + super().seconds()
 
     def enter(self) -> None:
-        """Enter the first states, then take over the figures and the frontier of the newest checkpoint."""
+        """Enter the first states, then take over the figures and the frontier of the newest
+        checkpoint.
+        """
         super().enter()
         self.first_prints = np.sort(self.table.all())
         if self.options.save is None:
@@ -73,7 +80,8 @@ class Resumable(LateExplorer):
                 self.checkpoints = self._open(self.options.save)
         except OSError as error:
             raise IonianError(
-                f"cannot use {self.options.save.folder}: {error.strerror}; name a folder that you can write to"
+                f"cannot use {self.options.save.folder}: {error.strerror}; "
+                "name a folder that you can write to"
             ) from None
         if figures := copy.deepcopy(self.checkpoints.figures):
             self._refuse_lower_limit(self.options.save, figures["depth"])
@@ -120,7 +128,10 @@ class Resumable(LateExplorer):
         }
 
     def _digests(self) -> dict[str, str]:
-        """What else decides the answer. The fingerprints of the first states also show whether the hash function is the same."""
+        """What else decides the answer.
+
+        The fingerprints of the first states also show whether the hash function is the same.
+        """
         return {
             "spec digest": spec_digest(self.protocol.ir),
             "layout": spec_digest(*self.layout.slots.values()),
@@ -159,10 +170,15 @@ class SavedExplorer(Resumable):
         super().__init__(protocol, options)
         self.sealed_at = time.monotonic()
         self.unsealed: tuple[Draft, list[Chunk | Spilled], dict[str, Any]] | None = None
-        """The whole levels since the newest checkpoint: their files, the states to expand next, and the figures."""
+        """The whole levels since the newest checkpoint: their files, the states to expand next, and
+        the figures.
+        """
 
     def enter(self) -> None:
-        """Also take over the fingerprints. The time for this does not count for the limit, or a search might never get further."""
+        """Also take over the fingerprints.
+
+        The time for this does not count for the limit, or a search might never get further.
+        """
         super().enter()
         self._fill_table()
         self.began = time.perf_counter()
@@ -205,7 +221,11 @@ class SavedExplorer(Resumable):
         return super().reserve() + SIEVE_BYTES * self.found_count
 
     def make_room(self, needed: int) -> None:
-        """Forget the oldest fingerprints. Ends the search if less than a twentieth of the memory is then free, because it would soon be full again."""
+        """Forget the oldest fingerprints.
+
+        Ends the search if less than a twentieth of the memory is then free, because it would soon
+        be full again.
+        """
         self._seal()
         self._fill_table()
         super().make_room(memory.held() + self.reserve() + self.memory_limit // 20)

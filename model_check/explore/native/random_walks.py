@@ -1,4 +1,6 @@
-"""Native random walks: compiled code chooses and checks the same steps as the interpreter (`model_check/explore/random_walks.py`)."""
+"""Native random walks: compiled code chooses and checks the same steps as the interpreter
+(`model_check/explore/random_walks.py`).
+"""
 
 from __future__ import annotations
 
@@ -29,7 +31,8 @@ SLICE = 4_096
 def walk(protocol: Protocol, task: Task) -> Walked:
     """Walk with compiled code.
 
-    Raises ScopeError if the scope does not fit the layout, and SpecError if an expression has no value.
+    Raises ScopeError if the scope does not fit the layout, and SpecError if an expression has no
+    value.
     """
     return _Walks(protocol, task).run()
 
@@ -75,9 +78,12 @@ class _Walks(Engine):
     def _wander(self, budget: int) -> bool:
         b = self.batch
         lacking: bool = self.code.wander(
-            self.first, self.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail, b.cand_meta, self.table.prints, self.table.limit,
-            self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled, self.moving, self.new,
-            self.seen, self.reached, self.reached_before, self.guide, self.watched, self.taken, self.changing, self.task.steps, self.task.walks, budget,
+            self.first, self.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail,
+            b.cand_meta, self.table.prints, self.table.limit,
+            self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled,
+            self.moving, self.new,
+            self.seen, self.reached, self.reached_before, self.guide, self.watched, self.taken,
+            self.changing, self.task.steps, self.task.walks, budget,
         )  # fmt: skip
         return lacking
 
@@ -113,7 +119,9 @@ class _Walks(Engine):
         self.table.room_for(1)
 
     def _raise_undefined(self) -> None:
-        """Repeat the present walk with the interpreter, which raises the error for an expression without a value."""
+        """Repeat the present walk with the interpreter, which raises the error for an expression
+        without a value.
+        """
         if not self.notes[kernel.UNDEFINED]:
             return
         again = Walker(self.protocol, self.task)

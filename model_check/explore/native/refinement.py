@@ -1,8 +1,10 @@
-"""Compiles a refinement mapping: is each step of the protocol a step of the abstract one, or a stutter?
+"""Compiles a refinement mapping: is each step of the protocol a step of the abstract one, or a
+stutter?
 
-The program has the functions of both protocols; those of the abstract one have the prefix `abs_`. `image(S, o, n, A)` writes the
-abstract row of a concrete one. A step is allowed if both images are equal (a stutter), or if the second is an abstract successor of the
-first. Nothing is assumed and nothing is cached.
+The program has the functions of both protocols; those of the abstract one have the prefix `abs_`.
+`image(S, o, n, A)` writes the abstract row of a concrete one. A step is allowed if both images are
+equal (a stutter), or if the second is an abstract successor of the first. Nothing is assumed and
+nothing is cached.
 """
 
 from __future__ import annotations
@@ -103,7 +105,8 @@ class _Image(Translator):
     def _assign_set(self, slot: Slot, value: ir.Expr) -> None:
         if not isinstance(value, ir.SetComprehension):
             raise NotCompilable(
-                f"{short_path(str(value.place))}: the native engine maps to the large set `{slot.variable.name}` only by a comprehension"
+                f"{short_path(str(value.place))}: the native engine maps to the large set "
+                f"`{slot.variable.name}` only by a comprehension"
             )
         with self.over(value.binders):
             element = self._named(value.element)
@@ -111,7 +114,8 @@ class _Image(Translator):
                 # The row is full. The interpreter finds a value here, and so takes over.
                 self._undefined_if(f"x >= {MOST_WORDS}", value.place, "return x")
                 self.writer.line(
-                    f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, {self.tagged(slot, element)}, total)"
+                    f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, "
+                    f"{self.tagged(slot, element)}, total)"
                 )
             else:
                 self.writer.line(f"{element} = {self.rank(slot.member, element)}")

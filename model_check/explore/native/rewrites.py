@@ -1,4 +1,6 @@
-"""Rewrites formulas before translation: moves negation inwards, finds tests on fields, and replaces calls of helpers by their bodies."""
+"""Rewrites formulas before translation: moves negation inwards, finds tests on fields, and replaces
+calls of helpers by their bodies.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +13,9 @@ from spec.language.types import BOOL, RecordType, SetType
 
 @dataclass(frozen=True)
 class ByField:
-    """The parts of `any(test for member in set)`: fields that must equal given values, then the remaining tests."""
+    """The parts of `any(test for member in set)`: fields that must equal given values, then the
+    remaining tests.
+    """
 
     binder: ir.Binder
     given: tuple[tuple[str, ir.Expr], ...]
@@ -40,9 +44,11 @@ def negation(e: ir.Expr) -> ir.Expr:
 
 
 def by_field(binder: ir.Binder, body: ir.Expr) -> ByField | None:
-    """The leading tests `member.field == value` of an `any`, with values that do not depend on the member; None if there are none.
+    """The leading tests `member.field == value` of an `any`, with values that do not depend on the
+    member; None if there are none.
 
-    Only leading tests count, and only values that are always defined. So the result cannot depend on what CPython would not evaluate.
+    Only leading tests count, and only values that are always defined. So the result cannot depend
+    on what CPython would not evaluate.
     """
     if not isinstance(binder.type, RecordType):
         return None
@@ -60,7 +66,8 @@ def by_field(binder: ir.Binder, body: ir.Expr) -> ByField | None:
 def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
     """`any(all(test for a in q) for q in quorums(A))` as `is_quorum({a for a in A if test})`.
 
-    This evaluates the test once for each element. None for another formula, or if the test may fail.
+    This evaluates the test once for each element. None for another formula, or if the test may
+    fail.
     """
     match e.operator, e.binders, e.body:
         case (

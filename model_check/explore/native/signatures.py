@@ -45,7 +45,10 @@ class Signatures:
         self.factors = 0
 
     def write(self, name: str, slots: Sequence[Slot]) -> None:
-        """Write `name(C, c, m, G)`. It fills G by some variables, and returns a hash of the rest."""
+        """Write `name(C, c, m, G)`.
+
+        It fills G by some variables, and returns a hash of the rest.
+        """
         line = self.writer.line
         mentioning = [slot for slot in slots if self._mention(held_type(slot))]
         own = [s for s in slots if s.variable.keys == (self.main,) and s not in mentioning]

@@ -1,4 +1,6 @@
-"""A native search that also keeps the graph for liveness (`model_check/explore/liveness/graph.py`): the same graph as the interpreter's."""
+"""A native search that also keeps the graph for liveness (`model_check/explore/liveness/graph.py`):
+the same graph as the interpreter's.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +21,16 @@ from spec.language import Protocol, State
 
 
 class GraphExplorer(Explorer):
-    """One search for safety and liveness. Safety comes first: what hinders the graph is raised by `graph`, not by `run`."""
+    """One search for safety and liveness.
+
+    Safety comes first: what hinders the graph is raised by `graph`, not by `run`.
+    """
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
         if len(fairness.conditions) > kernel.MOST_SUCCESSORS:
             raise NotCompilable(
-                f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, the most for the native engine"
+                f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, "
+                "the most for the native engine"
             )
         super().__init__(protocol, options, fairness)
         for b in self.buffers:
@@ -81,7 +87,9 @@ class GraphExplorer(Explorer):
         self.outcome.sample = probe.run(None if self.without_value else compare_truth)
 
     def reserve(self) -> int:
-        """At the end, numbering the steps takes as much room again, and the search for loops needs some for each state."""
+        """At the end, numbering the steps takes as much room again, and the search for loops needs
+        some for each state.
+        """
         return super().reserve() + (
             0 if self.needed else 16 * self.edge_count + 128 * self.table.count
         )
@@ -92,7 +100,10 @@ class GraphExplorer(Explorer):
         super().make_room(memory.held() + self.reserve())
 
     def graph(self) -> Graph:
-        """The graph of a completed search. Raises Stopped at the limit of memory, and SpecError if a predicate has no value."""
+        """The graph of a completed search.
+
+        Raises Stopped at the limit of memory, and SpecError if a predicate has no value.
+        """
         memory.end_above(self.memory_limit, self.needed)
         if self.without_value is not None:
             # The interpreter evaluates the same predicates in the same order, and words the error.

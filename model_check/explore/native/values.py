@@ -1,7 +1,9 @@
-"""Translates IR expressions without binders to Python source over codes: values, records, sequences, state variables, sets.
+"""Translates IR expressions without binders to Python source over codes: values, records,
+sequences, state variables, sets.
 
-`value` returns the source of an expression. Before that, it writes the statements that the expression needs, such as checks that it has a
-value. They stand in the branches in which CPython would evaluate the expression.
+`value` returns the source of an expression. Before that, it writes the statements that the
+expression needs, such as checks that it has a value. They stand in the branches in which CPython
+would evaluate the expression.
 """
 
 from __future__ import annotations
@@ -31,7 +33,9 @@ from spec.language.types import (
 
 
 class Values:
-    """Translates expressions without binders in one context: the rows of the states, and the names of locals."""
+    """Translates expressions without binders in one context: the rows of the states, and the names
+    of locals.
+    """
 
     def __init__(self, writer: Writer, now: Row, after: Row | None = None) -> None:
         self.writer, self.layout = writer, writer.layout
@@ -51,7 +55,10 @@ class Values:
         return source if source.isidentifier() or source.isdigit() else self.writer.local(source)
 
     def _named(self, e: ir.Expr) -> str:
-        """A new local with the code of a value. It may be assigned to, and it keeps its value when the row changes."""
+        """A new local with the code of a value.
+
+        It may be assigned to, and it keeps its value when the row changes.
+        """
         return self.writer.local(self.code(e))
 
     def code(self, e: ir.Expr) -> str:
@@ -60,7 +67,10 @@ class Values:
         return f"int({source})" if e.type == BOOL else source
 
     def _pure(self, e: ir.Expr) -> tuple[str, list[str]]:
-        """Source of an expression, and the statements that it needs. These are not yet written, and are indented one level deeper."""
+        """Source of an expression, and the statements that it needs.
+
+        These are not yet written, and are indented one level deeper.
+        """
         mark = len(self.writer.lines)
         self.writer.depth += 1
         source = self.value(e)
@@ -98,7 +108,9 @@ class Values:
         return f"({name} != 1)" if e.type == BOOL else f"({name} - 1)"
 
     def _undefined_if(self, condition: str, place: ir.Place, instead: str) -> None:
-        """Note an expression without a value, and continue with a value that keeps the code within bounds."""
+        """Note an expression without a value, and continue with a value that keeps the code within
+        bounds.
+        """
         with self.writer.block(f"if {condition}:"):
             noted = f"notes[{UNDEFINED}]"
             self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.number(place)}")
@@ -118,7 +130,10 @@ class Values:
             smaller, larger = e.ascending.left, e.ascending.right
             if e.operator in ("<=", ">="):
                 return self._subset(smaller, larger)
-            return f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) {e.operator} True)"
+            return (
+                f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) "
+                f"{e.operator} True)"
+            )
         left, right = self.value(e.left), self.value(e.right)
         if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
             return (
@@ -255,7 +270,10 @@ class Values:
     def _At(self, e: ir.At) -> str:
         capacity, width, _ = self._sequence(e.sequence.type)
         sequence, position = self.atom(e.sequence), self._named(e.position)
-        outside = f"{position} <= {self.first_before(sequence, e.sequence.type)} or {position} > {self.last(sequence, e.sequence.type)}"
+        outside = (
+            f"{position} <= {self.first_before(sequence, e.sequence.type)} or {position} > "
+            f"{self.last(sequence, e.sequence.type)}"
+        )
         self._undefined_if(outside, e.place, f"{position} = 1")
         source = bits(sequence, f"(({capacity} - {position}) * {width})", width)
         return f"({source} != 0)" if e.type == BOOL else source
@@ -265,7 +283,10 @@ class Values:
         sequence, entry = self.atom(e.sequence), self.code(e.entry)
         last = self.writer.local(self.last(sequence, e.type))
         self.leave_if(f"{last} >= {capacity}")
-        return f"({sequence} + {1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) * {width})))"
+        return (
+            f"({sequence} + {1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) "
+            f"* {width})))"
+        )
 
     def leave_if(self, condition: str) -> None:
         """End the action if it leaves the scope: then it is not enabled."""
@@ -293,7 +314,10 @@ class Values:
         capacity, width, _ = self._sequence(e.type)
         sequence, at, window = self.atom(e.sequence), self._named(e.at), self.atom(e.window)
         last = self.writer.local(self.last(window, e.window.type))
-        outside = f"{at} <= {self.first_before(window, e.window.type)} or {at} > {last} or {at} > {self.last(sequence, e.type)} + 1"
+        outside = (
+            f"{at} <= {self.first_before(window, e.window.type)} or {at} > {last} or {at} > "
+            f"{self.last(sequence, e.type)} + 1"
+        )
         self._undefined_if(outside, e.place, f"{at} = {last} = 1")
         return self._joined(sequence, f"({at} - 1)", window, last, capacity, width)
 
@@ -302,7 +326,10 @@ class Values:
     ) -> str:
         """Entries 1..keep of a sequence, then the window's entries up to last."""
         kept = f"({sequence} & {self._entries('0', keep, capacity, width)})"
-        return f"(({last} << {capacity * width}) | {kept} | ({window} & {self._entries(keep, last, capacity, width)}))"
+        return (
+            f"(({last} << {capacity * width}) | {kept} | ({window} & "
+            f"{self._entries(keep, last, capacity, width)}))"
+        )
 
     def _Extend(self, e: ir.Extend) -> str:
         capacity, width, _ = self._sequence(e.type)
@@ -320,7 +347,10 @@ class Values:
         outside = f"{first} == 0 or {first} > {last} + 1 or {last} > {self.last(sequence, e.type)}"
         self._undefined_if(outside, e.place, f"{first}, {last} = 1, 0")
         entries = f"({sequence} & {self._entries(f'({first} - 1)', last, capacity, width)})"
-        return f"((({last} - {first} + 1) << {capacity * width}) | ({entries} << ({first} - 1) * {width}))"
+        return (
+            f"((({last} - {first} + 1) << {capacity * width}) | ({entries} << ({first} - 1) "
+            f"* {width}))"
+        )
 
     def _Concat(self, e: ir.Concat) -> str:
         capacity, width, _ = self._sequence(e.type)
@@ -329,7 +359,10 @@ class Values:
         self.leave_if(f"{length} + {self.last(right, e.type)} > {capacity}")
         # The lengths stand above the entries, so they add up.
         entries = f"({right} & {(1 << capacity * width) - 1})"
-        return f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> {length} * {width}))"
+        return (
+            f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> "
+            f"{length} * {width}))"
+        )
 
     def _Neighbour(self, e: ir.Neighbour) -> str:
         name = self._named(e.of)
@@ -376,7 +409,10 @@ class Values:
             return f"count_bits({self.value(e.of)})"
         slot, row = big
         if slot.form == "tail":
-            return f"tail_count({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, {slot.tag})"
+            return (
+                f"tail_count({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
+                f"{slot.tag})"
+            )
         return (
             "("
             + " + ".join(
@@ -395,7 +431,8 @@ class Values:
         slot, row = self.layout.slots[e.variable], self.row(e)
         if slot.form != "fields":
             raise NotCompilable(
-                f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the native engine to use it as a value"
+                f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the "
+                "native engine to use it as a value"
             )
         if slot.variable.keys and not e.keys:
             return self._whole_map(row, slot)
@@ -403,7 +440,10 @@ class Values:
         return f"({source} != 0)" if e.type == BOOL else source
 
     def _whole_map(self, row: Row, slot: Slot) -> str:
-        """The code of a map variable as one value. Raises NotCompilable if it does not fit in a word."""
+        """The code of a map variable as one value.
+
+        Raises NotCompilable if it does not fit in a word.
+        """
         assert isinstance(slot.variable.type, MapType)
         self.layout.width(slot.variable.type)
         entries = []
@@ -426,7 +466,9 @@ class Values:
         return bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
 
     def place_of(self, keys: list[str], slot: Slot) -> tuple[str, str | int]:
-        """Source of the word and the lowest bit of an entry of a map variable (or of a plain one)."""
+        """Source of the word and the lowest bit of an entry of a map variable (or of a
+        plain one).
+        """
         index = self.index(keys, slot.variable.keys)
         if not slot.per_word:
             return str(
@@ -448,7 +490,9 @@ class Values:
     # --- sets
 
     def _big_slot(self, e: ir.Expr) -> tuple[Slot, Row] | None:
-        """The slot and the row of a set variable that needs more than one word; None for other expressions."""
+        """The slot and the row of a set variable that needs more than one word; None for other
+        expressions.
+        """
         if (
             isinstance(e, ir.Read)
             and not e.keys
@@ -467,7 +511,10 @@ class Values:
             case RecordType() | MapType():
                 found = "0"
                 for shift, t in self.layout.parts(type_):
-                    found = f"({found} * {self.layout.values(t)} + {self.rank(t, bits(code, shift, self.layout.width(t)))})"
+                    found = (
+                        f"({found} * {self.layout.values(t)} + "
+                        f"{self.rank(t, bits(code, shift, self.layout.width(t)))})"
+                    )
                 return found
             case _:
                 return code
@@ -494,15 +541,24 @@ class Values:
             return "False"
         if isinstance(members, ir.SetOperation) and self._over_big(members):
             junction = {"|": "or", "&": "and", "-": "and not"}[members.operator]
-            return f"({self.contains(members.left, element)} {junction} {self.contains(members.right, element)})"
+            return (
+                f"({self.contains(members.left, element)} {junction} "
+                f"{self.contains(members.right, element)})"
+            )
         big = self._big_slot(members)
         if big is None:
             return f"(({self.value(members)} >> {self.rank(members.type.of, element)}) & 1 != 0)"
         slot, row = big
         if slot.form == "tail":
-            return f"tail_has({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, {self.tagged(slot, element)})"
+            return (
+                f"tail_has({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
+                f"{self.tagged(slot, element)})"
+            )
         rank = self.writer.local(self.rank(slot.member, element))
-        return f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % {WORD_BITS})) & 1 != 0)"
+        return (
+            f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % "
+            f"{WORD_BITS})) & 1 != 0)"
+        )
 
     def _over_big(self, e: ir.SetOperation) -> bool:
         return any(

@@ -1,4 +1,6 @@
-"""The visited set of a search that may outgrow memory: fingerprints of 96 bits, and the search for them among those on disk."""
+"""The visited set of a search that may outgrow memory: fingerprints of 96 bits, and the search for
+them among those on disk.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,10 @@ _TABLE_BYTES = 18
 
 
 class Visited(Table):
-    """The fingerprints that worker `part` of `parts` owns. The newer ones are in the table, the others in the files `forgotten`."""
+    """The fingerprints that worker `part` of `parts` owns.
+
+    The newer ones are in the table, the others in the files `forgotten`.
+    """
 
     def __init__(self, shards: int, code: Any, part: int = 0, parts: int = 1) -> None:
         super().__init__(shards, code, wide=True)
@@ -69,7 +74,10 @@ class Visited(Table):
         return self.prints.view(FINGERPRINT)[self.prints.reshape(-1, 3).any(axis=1)]
 
     def recall(self, files: Sequence[File], limit: int, coming: int) -> None:
-        """Enter the newest files, and forget the others. With the `coming` fingerprints, they fill at most half of the memory below `limit`."""
+        """Enter the newest files, and forget the others.
+
+        With the `coming` fingerprints, they fill at most half of the memory below `limit`.
+        """
         self.forgotten = [file for file in files if self._share(file) > 0]
         room, newest = (limit - memory.held()) // 2 // _TABLE_BYTES, []
         while self.forgotten and coming + self._share(self.forgotten[-1]) <= room:
@@ -83,14 +91,20 @@ class Visited(Table):
                 )
 
     def _share(self, file: File) -> int:
-        """About how many fingerprints of a file this worker owns. It is above 0 if there may be any."""
+        """About how many fingerprints of a file this worker owns.
+
+        It is above 0 if there may be any.
+        """
         overlap = min((self.part + 1) * file.parts, (file.part + 1) * self.parts) - max(
             self.part * file.parts, file.part * self.parts
         )
         return -(-file.count * overlap // self.parts)
 
     def look_back(self, level: Iterable[Fingerprints], count: int) -> Visited:
-        """A table that holds those of a level's `count` fingerprints that were forgotten. Reads each file once, from front to back."""
+        """A table that holds those of a level's `count` fingerprints that were forgotten.
+
+        Reads each file once, from front to back.
+        """
         return self.among(
             level, count, (np.asarray(piece) for file in self.forgotten for piece in file.pieces())
         )
@@ -98,7 +112,10 @@ class Visited(Table):
     def among(
         self, level: Iterable[Fingerprints], count: int, older: Iterable[Fingerprints]
     ) -> Visited:
-        """A table that holds those of a level's `count` fingerprints that are among the older ones. This table must hold the level."""
+        """A table that holds those of a level's `count` fingerprints that are among the older ones.
+
+        This table must hold the level.
+        """
         sieve, old = np.zeros(count * SIEVE_BYTES // 8 + 1, np.uint64), Visited(1, self.code)
         for piece in level:
             self.code.fill_sieve(piece.view(np.uint32), len(piece), sieve)
@@ -111,5 +128,8 @@ class Visited(Table):
 
 
 def owners_of(fingerprints: Fingerprints, parts: int) -> npt.NDArray[np.uint16]:
-    """The worker that owns each fingerprint. Each owns one range of the low 32 bits, which do not decide the place in its table."""
+    """The worker that owns each fingerprint.
+
+    Each owns one range of the low 32 bits, which do not decide the place in its table.
+    """
     return (fingerprints.view(np.uint32)[::3].astype(np.int64) * parts >> 32).astype(np.uint16)

@@ -1,8 +1,11 @@
-"""The loop of random walks, compiled with the generated program like `kernel.py`. `model_check/explore/random_walks.py` defines the walks.
+"""The loop of random walks, compiled with the generated program like `kernel.py`.
 
-`row` has the present state. `way` has the number of the initial state, then the positions of the steps taken since. `draws` has the state
-of the random generator. `reached_before` has `reached` as it was at the beginning of the walk. So the interpreter can repeat the walk.
-`guide` is that of `model_check/explore/walk_guide.py`; it is empty for uniform choices.
+`model_check/explore/random_walks.py` defines the walks.
+
+`row` has the present state. `way` has the number of the initial state, then the positions of the
+steps taken since. `draws` has the state of the random generator. `reached_before` has `reached` as
+it was at the beginning of the walk. So the interpreter can repeat the walk. `guide` is that of
+`model_check/explore/walk_guide.py`; it is empty for uniform choices.
 """
 
 from __future__ import annotations
@@ -41,7 +44,8 @@ from model_check.explore.walk_guide import (
     weighted_action,
 )
 
-# Positions in `tally`: walks begun; steps taken; states known; steps taken in the present walk (NONE between walks); length of the row's tail.
+# Positions in `tally`: walks begun; steps taken; states known; steps taken in the present walk
+# (NONE between walks); length of the row's tail.
 WALKS, STEPS, KNOWN, LENGTH, TAIL = range(5)
 TALLY = 5
 
@@ -99,7 +103,8 @@ def guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way,
 def choose(
     row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, length
 ):
-    """Choose a step at random: first an action that has a step which changes the state, then one of these steps.
+    """Choose a step at random: first an action that has a step which changes the state, then one of
+    these steps.
 
     Returns the number of the step in the batch, or NONE if no step changes the state.
     """
@@ -186,13 +191,16 @@ def take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, 
 
 
 def wander(
-    first, first_at, row, way, cand, cand_at, cand_tail, cand_meta, table, room, notes, tally, draws,
-    evaluated, saved, enabled, moving, new, seen, reached, reached_before, guide, masks, taken, changing, steps, walks, budget,
+    first, first_at, row, way, cand, cand_at, cand_tail, cand_meta, table, room, notes, tally,
+    draws,
+    evaluated, saved, enabled, moving, new, seen, reached, reached_before, guide, masks, taken,
+    changing, steps, walks, budget,
 ):  # fmt: skip
     """Run `walks` random walks of at most `steps` steps each.
 
-    Returns False after `budget` steps, after the last walk, at a violation, or at an expression without a value. Returns True if the buffers
-    or the table are too small. `room` is the number of states that the table can hold. The next call continues the present walk.
+    Returns False after `budget` steps, after the last walk, at a violation, or at an expression
+    without a value. Returns True if the buffers or the table are too small. `room` is the number of
+    states that the table can hold. The next call continues the present walk.
     """
     for _ in range(budget):
         if notes[STEP_BAD] != NONE or notes[STATE_BAD] != NONE:

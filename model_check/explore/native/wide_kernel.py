@@ -1,6 +1,8 @@
-"""The further loops of a search on disk or on many machines: look-ups of old fingerprints, which have 96 bits.
+"""The further loops of a search on disk or on many machines: look-ups of old fingerprints, which
+have 96 bits.
 
-A *sieve* is a Bloom filter with three bits in one word. It holds the fingerprints of one level. About one in a hundred others passes it.
+A *sieve* is a Bloom filter with three bits in one word. It holds the fingerprints of one level.
+About one in a hundred others passes it.
 """
 
 from __future__ import annotations

@@ -23,7 +23,8 @@ from spec.language import IonianError, Protocol
 
 os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
 if not os.environ.get("RAY_ADDRESS"):
-    # Despite its name, this holds on Linux too: a cluster on this machine alone uses the loopback address.
+    # Despite its name, this holds on Linux too: a cluster on this machine alone uses the loopback
+    # address.
     os.environ.setdefault("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", "0")
 
 try:
@@ -51,7 +52,10 @@ class _Worker:
         size: int,
         neighbours: int,
     ) -> None:
-        """Build the protocol anew, because a class from a user's file cannot be sent. The workers of a machine share its memory."""
+        """Build the protocol anew, because a class from a user's file cannot be sent.
+
+        The workers of a machine share its memory.
+        """
         options = replace(
             options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours)
         )
@@ -64,13 +68,19 @@ class _Worker:
         return getattr(self.part, method)(*arguments)
 
     def scatter(self, method: str, *arguments: Any) -> Any:
-        """Call a method that has an answer for each worker. Ray takes a list apart only if it expects more than one answer."""
+        """Call a method that has an answer for each worker.
+
+        Ray takes a list apart only if it expects more than one answer.
+        """
         answers = self.call(method, *arguments)
         return answers if len(answers) > 1 else answers[0]
 
 
 class RayFleet:
-    """One actor for each processor of the cluster. Without a cluster, one with `processors` starts on this machine."""
+    """One actor for each processor of the cluster.
+
+    Without a cluster, one with `processors` starts on this machine.
+    """
 
     def __init__(self, protocol: Protocol, options: Options, processors: int) -> None:
         spec = Origin.of(protocol).spec
@@ -98,7 +108,10 @@ class RayFleet:
             raise
 
     def _gather(self) -> list[str]:
-        """Start the actors, and return the machine of each. Ray may still count a dead machine, or a processor in use: go without these."""
+        """Start the actors, and return the machine of each.
+
+        Ray may still count a dead machine, or a processor in use: go without these.
+        """
         actor, end = ray.remote(num_cpus=1)(_Worker), time.monotonic() + PATIENCE
         self.workers = [actor.remote() for _ in range(_processors())]
         places = {worker.place.remote(): worker for worker in self.workers}
@@ -138,7 +151,11 @@ def _processors() -> int:
 
 
 def _answers(calls: list[Any], seconds: float) -> list[Any]:
-    """Wait for some calls. Raises the errors of a search as they were raised there, and `WorkerLost` if a worker is gone or silent."""
+    """Wait for some calls.
+
+    Raises the errors of a search as they were raised there, and `WorkerLost` if a worker is gone or
+    silent.
+    """
     try:
         return list(ray.get(calls, timeout=seconds))
     except ray.exceptions.GetTimeoutError:
@@ -171,7 +188,8 @@ def _connect(processors: int) -> None:
         ray.init(log_to_driver=False, logging_level="ERROR", **here)
     except (ConnectionError, RuntimeError, ValueError) as error:
         raise IonianError(
-            f"cannot use Ray at {address or 'this machine'}; check RAY_ADDRESS. Ray says: {' '.join(str(error).split())}"
+            f"cannot use Ray at {address or 'this machine'}; check RAY_ADDRESS. Ray says: "
+            f"{' '.join(str(error).split())}"
         ) from None
     # Ray's own handler would end the process without a report.
     if threading.current_thread() is threading.main_thread():
@@ -179,7 +197,10 @@ def _connect(processors: int) -> None:
 
 
 def explore_on_ray(protocol: Protocol, options: Options) -> Outcome:
-    """The search of `explore`, with one part for each processor of the cluster. A caller's own connection to Ray is used, and stays open."""
+    """The search of `explore`, with one part for each processor of the cluster.
+
+    A caller's own connection to Ray is used, and stays open.
+    """
     connected = ray.is_initialized()
     try:
         return PartsSearch(

@@ -24,7 +24,9 @@ from spec.language import IonianError, Protocol
 Bits = npt.NDArray[np.uint8]
 
 _RECENT = 1 << 20
-"""The number of fingerprints that a worker remembers of what it found, so that it does not send them twice."""
+"""The number of fingerprints that a worker remembers of what it found, so that it does not send
+them twice.
+"""
 _TURN = 5.0
 """A worker that expands reports back after about this time, in seconds."""
 _EXCHANGE_BYTES = 34
@@ -33,7 +35,9 @@ _EXCHANGE_BYTES = 34
 
 @dataclass
 class Turn:
-    """How far a worker has come in its part of a level, and the error that ended its work, if any."""
+    """How far a worker has come in its part of a level, and the error that ended its work,
+    if any.
+    """
 
     left: int
     generated: int
@@ -43,7 +47,10 @@ class Turn:
 
 @dataclass
 class Share:
-    """What a part adds to the search in one level. `violated` numbers states within the part. The links are in `files`, if the search is saved."""
+    """What a part adds to the search in one level.
+
+    `violated` numbers states within the part. The links are in `files`, if the search is saved.
+    """
 
     outcome: Outcome
     totals: dict[str, Words]
@@ -54,7 +61,10 @@ class Share:
 
 
 def versions(explorer: LateExplorer) -> dict[str, str]:
-    """What all machines of a search must agree on. Ionian is compared by the text of its explorers, because two clones may have one version number."""
+    """What all machines of a search must agree on.
+
+    Ionian is compared by the text of its explorers, because two clones may have one version number.
+    """
     sources = sorted(Path(__file__).parents[1].rglob("*.py"))
     return {
         "Python": ".".join(platform.python_version_tuple()[:2]),
@@ -64,7 +74,10 @@ def versions(explorer: LateExplorer) -> dict[str, str]:
 
 
 class Part(LateExplorer):
-    """The contiguous part `number` of each level, and the fingerprints that it owns. `table` only holds what this part has found lately."""
+    """The contiguous part `number` of each level, and the fingerprints that it owns.
+
+    `table` only holds what this part has found lately.
+    """
 
     def __init__(self, protocol: Protocol, options: Options, number: int, parts: int) -> None:
         super().__init__(protocol, options)
@@ -78,17 +91,21 @@ class Part(LateExplorer):
         for name, version in versions(self).items():
             if version != expected[name]:
                 raise IonianError(
-                    f"{worker} has another version of {name}: {version}, not {expected[name]}; install the same one on all machines"
+                    f"{worker} has another version of {name}: {version}, not {expected[name]}; "
+                    "install the same one on all machines"
                 )
         if self.options.save and not self.options.save.about.exists():
             raise IonianError(
-                f"{worker} does not see {self.options.save.folder}; name a folder that all machines share"
+                f"{worker} does not see {self.options.save.folder}; "
+                "name a folder that all machines share"
             )
 
     def begin(
         self, frontier: list[Chunk | Spilled], first: Fingerprints, sealed: list[File]
     ) -> None:
-        """Take over a part of a level, and this worker's fingerprints among those of the first states and of the checkpoints."""
+        """Take over a part of a level, and this worker's fingerprints among those of the first
+        states and of the checkpoints.
+        """
         self.frontier, self.first, self.sealed = (
             frontier,
             first[owners_of(first, self.parts) == self.number],
@@ -113,7 +130,10 @@ class Part(LateExplorer):
         super().make_room(needed)
 
     def expand(self, depth: int) -> Turn:
-        """Expand states of this part of the level at a depth, for one turn. An error waits, because an earlier part may find an earlier one."""
+        """Expand states of this part of the level at a depth, for one turn.
+
+        An error waits, because an earlier part may find an earlier one.
+        """
         self.outcome.depth, end = depth, time.monotonic() + _TURN
         while self.frontier:
             if self.table.count > _RECENT:
@@ -143,7 +163,10 @@ class Part(LateExplorer):
         return np.split(fingerprints.take(np.argsort(self.owners, kind="stable")), ends[:-1])
 
     def claim(self, *batches: Fingerprints) -> list[Bits]:
-        """Enter fingerprints that this worker owns, in this order. Returns for each batch which of them were known."""
+        """Enter fingerprints that this worker owns, in this order.
+
+        Returns for each batch which of them were known.
+        """
         count = sum(map(len, batches))
 
         def needed() -> int:
@@ -180,7 +203,9 @@ class Part(LateExplorer):
         )
 
     def finish(self, checkpoint: Path | None) -> Share:
-        """Make the states that are left this part of the next level, and write them to a checkpoint. The figures then begin at 0 again."""
+        """Make the states that are left this part of the next level, and write them to a
+        checkpoint. The figures then begin at 0 again.
+        """
         share = Share(self.outcome, self.totals, self.violated, sample=self.sample.picked)
         self.sample.picked = []
         if checkpoint is None:
@@ -205,7 +230,10 @@ class Part(LateExplorer):
         return share
 
     def give(self, cuts: Sequence[int]) -> list[list[Chunk]]:
-        """Keep this worker's states after new cuts, and return those of each other worker. The cuts count from the first state of this part."""
+        """Keep this worker's states after new cuts, and return those of each other worker.
+
+        The cuts count from the first state of this part.
+        """
         given = dealt(self.frontier, cuts)
         self.frontier, given[self.number] = given[self.number], []
         return [[chunk.load() for chunk in chunks] for chunks in given]
@@ -220,7 +248,10 @@ class Part(LateExplorer):
 
 
 def dealt(chunks: Sequence[Chunk | Spilled], cuts: Sequence[int]) -> list[list[Chunk | Spilled]]:
-    """The states between each cut and the next one. A chunk on disk stays there, unless a cut divides it."""
+    """The states between each cut and the next one.
+
+    A chunk on disk stays there, unless a cut divides it.
+    """
     parts: list[list[Chunk | Spilled]] = [[] for _ in cuts[1:]]
     first = 0
     for chunk in chunks:

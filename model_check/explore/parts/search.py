@@ -19,7 +19,9 @@ from model_check.explore.parts.part import Share, Turn, dealt, versions
 from spec.language import Protocol
 
 _UNEVEN, _FEW = 1.1, 256
-"""Parts are dealt anew if the largest has more states than the mean, by this factor and this number."""
+"""Parts are dealt anew if the largest has more states than the mean, by this factor and this
+number.
+"""
 _MOST_LOSSES = 3
 PATIENCE = 60.0
 """The least time in which a worker must answer, in seconds."""
@@ -33,9 +35,12 @@ class Fleet(typing.Protocol):
     def call(
         self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float
     ) -> list[Any]:
-        """Call the first method of every part with its arguments. What part v returns for part w is the v-th argument of w's next method.
+        """Call the first method of every part with its arguments.
 
-        Returns the answers of the last method. Raises `WorkerLost` if a worker is gone, or has not answered within the seconds.
+        What part v returns for part w is the v-th argument of w's next method.
+
+        Returns the answers of the last method. Raises `WorkerLost` if a worker is gone, or has not
+        answered within the seconds.
         """
 
     def close(self) -> None:
@@ -47,9 +52,13 @@ class WorkerLost(Exception):
 
 
 class PartsSearch(Resumable):
-    """Breadth-first search by a fleet. This process enters the first states, adds up the figures, seals each level and finds the counterexample.
+    """Breadth-first search by a fleet.
 
-    `start` starts a fleet whose parts have the given options. If a saved search loses a worker, a new fleet of any size goes on from the last seal.
+    This process enters the first states, adds up the figures, seals each level and finds the
+    counterexample.
+
+    `start` starts a fleet whose parts have the given options. If a saved search loses a worker, a
+    new fleet of any size goes on from the last seal.
     """
 
     def __init__(
@@ -85,7 +94,10 @@ class PartsSearch(Resumable):
                     self.frontier = list(self.checkpoints.frontier())
 
     def _with_fleet(self, options: Options) -> None:
-        """Start a fleet, and explore until the end. The start does not count as time spent exploring."""
+        """Start a fleet, and explore until the end.
+
+        The start does not count as time spent exploring.
+        """
         paused = time.perf_counter()
         with closing(self.start(options)) as self.fleet:
             self._each("check", versions(self))
@@ -104,7 +116,11 @@ class PartsSearch(Resumable):
     def _call(
         self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], more: float = 0.0
     ) -> list[Any]:
-        """Call the parts. They have ten times as long as the longest call so far, and `more` seconds; after each loss, four times as long."""
+        """Call the parts.
+
+        They have ten times as long as the longest call so far, and `more` seconds; after each loss,
+        four times as long.
+        """
         began = time.monotonic()
         answers = self.fleet.call(
             methods, arguments, (max(PATIENCE, 10 * self.longest_call) + more) * 4**self.losses
@@ -171,7 +187,10 @@ class PartsSearch(Resumable):
             end_after(self.options.max_time, time.perf_counter() - self.began)
 
     def _add(self, share: Share, first: int) -> None:
-        """Add the share of the part that began with state `first`. Parts are in breadth-first order, so the first violation stays."""
+        """Add the share of the part that began with state `first`.
+
+        Parts are in breadth-first order, so the first violation stays.
+        """
         self.outcome.distinct_states += share.outcome.distinct_states
         self.outcome.generated_states += share.outcome.generated_states
         self.outcome.witnesses |= {

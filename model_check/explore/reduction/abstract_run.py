@@ -1,10 +1,13 @@
-"""Abstract interpretation of actions: what may an action do to a few cells of the state if everything else is unknown?
+"""Abstract interpretation of actions: what may an action do to a few cells of the state if
+everything else is unknown?
 
-A *cell* is a variable or an entry of a map variable. A value is known, *free* or unknown. A free value is one of a few: a parameter, a
-field of a message, or a cell. It is chosen when it first matters, and then kept.
+A *cell* is a variable or an entry of a map variable. A value is known, *free* or unknown. A free
+value is one of a few: a parameter, a field of a message, or a cell. It is chosen when it first
+matters, and then kept.
 
-If a condition is unknown, both branches are run. Quantifiers, sequences and quorums are always unknown. So the result includes whatever a
-real step does to the cells. Elements of unordered sorts are only compared for equality, so a result for some of them holds for all.
+If a condition is unknown, both branches are run. Quantifiers, sequences and quorums are always
+unknown. So the result includes whatever a real step does to the cells. Elements of unordered sorts
+are only compared for equality, so a result for some of them holds for all.
 """
 
 from __future__ import annotations
@@ -43,7 +46,9 @@ MOST_VALUES = 32
 
 
 def elements(protocol: Protocol, type_: Type) -> list[Any]:
-    """All elements of a sort, an enumeration or bool, in ascending order, as numbers and truth values."""
+    """All elements of a sort, an enumeration or bool, in ascending order, as numbers and truth
+    values.
+    """
     return (
         [False, True]
         if type_ == BOOL
@@ -52,7 +57,10 @@ def elements(protocol: Protocol, type_: Type) -> list[Any]:
 
 
 def values(protocol: Protocol, type_: Type) -> list[Any]:
-    """All values of a type in the order of their codes: elements, None, sets of elements. Empty if the type has more than 32."""
+    """All values of a type in the order of their codes: elements, None, sets of elements.
+
+    Empty if the type has more than 32.
+    """
     found: list[Any]
     match type_:
         case SortType() | EnumType() | BoolType():
@@ -70,7 +78,9 @@ def values(protocol: Protocol, type_: Type) -> list[Any]:
 
 @dataclass(frozen=True)
 class Free:
-    """A value that is not chosen yet: a parameter `(name,)`, a field `(name, field)` of a record, or a cell."""
+    """A value that is not chosen yet: a parameter `(name,)`, a field `(name, field)` of a record,
+    or a cell.
+    """
 
     key: tuple[Any, ...]
     type: Type
@@ -86,7 +96,9 @@ class Message:
 
 @dataclass(frozen=True)
 class World:
-    """One possible course of an action: the values chosen, the present contents of cells, the messages sent, and whether more may have changed."""
+    """One possible course of an action: the values chosen, the present contents of cells, the
+    messages sent, and whether more may have changed.
+    """
 
     chosen: Mapping[tuple[Any, ...], Any] = field(default_factory=dict)
     now: Mapping[Cell, Any] = field(default_factory=dict)
@@ -105,9 +117,10 @@ Outcomes: TypeAlias = list[tuple[Any, World]]
 class Possibilities:
     """Runs the actions of a protocol and follows some `cells`.
 
-    `watched` is for receipts of messages. A course then ends at the first change outside the cells; only known messages may be added to the
-    sets in `messages`. Without `watched`, changes outside the cells are ignored. If `cells` is None, `reads` collects the cells whose keys are
-    parameters of the action or fields of its message, for any set of removed rules.
+    `watched` is for receipts of messages. A course then ends at the first change outside the cells;
+    only known messages may be added to the sets in `messages`. Without `watched`, changes outside
+    the cells are ignored. If `cells` is None, `reads` collects the cells whose keys are parameters
+    of the action or fields of its message, for any set of removed rules.
     """
 
     def __init__(
@@ -124,12 +137,16 @@ class Possibilities:
         self.followed = {variable for variable, _ in self.cells}
         self.reads: dict[tuple[str, tuple[Free, ...]], None] = {}
         self.names: dict[str, Any] = {}
-        # Above 0 while CPython might not evaluate the present expression. An error in it must then not end the course.
+        # Above 0 while CPython might not evaluate the present expression. An error in it must then
+        # not end the course.
         self.unsure = 0
         self.mattering: dict[int, bool] = {}
 
     def run(self, action: ir.Action, chosen: Mapping[tuple[Any, ...], Any]) -> list[World]:
-        """All courses of an action that may be enabled. `chosen` fixes some of its parameters and cells."""
+        """All courses of an action that may be enabled.
+
+        `chosen` fixes some of its parameters and cells.
+        """
         self.names = {b.name: self._parameter(b) for b in action.parameters}
         return self._all(action.body, [World(chosen)])
 
@@ -328,7 +345,8 @@ class Possibilities:
             elif 0 <= v + e.by < number_of_elements(e.type, self.protocol.context.sizes):
                 found.append((v + e.by, after))
             elif e.by < 0 or self.unsure:
-                # There is no element before the first. The step is an error, which must stay among the results.
+                # There is no element before the first. The step is an error, which must stay among
+                # the results.
                 found.append((UNKNOWN, replace(after, more=True)))
             # Beyond the last element, the step leaves the scope.
         return found
@@ -388,7 +406,8 @@ class Possibilities:
 
     def _all(self, statements: tuple[ir.Statement, ...], worlds: list[World]) -> list[World]:
         for number, statement in enumerate(statements):
-            # A let may have another value in each course, so the remaining statements are run for each.
+            # A let may have another value in each course, so the remaining statements are run for
+            # each.
             if isinstance(statement, ir.Let):
                 return [
                     after
@@ -408,7 +427,10 @@ class Possibilities:
         return worlds
 
     def _matters(self, s: ir.Statement) -> bool:
-        """Whether a statement has a guard, or a change that counts. Any other would only split the courses."""
+        """Whether a statement has a guard, or a change that counts.
+
+        Any other would only split the courses.
+        """
         if self.watched or self.reading:
             return True
         if id(s) not in self.mattering:

@@ -1,4 +1,7 @@
-"""Keeps the tables of dead messages in the cache. With covering, they take longer than the search."""
+"""Keeps the tables of dead messages in the cache.
+
+With covering, they take longer than the search.
+"""
 
 from __future__ import annotations
 

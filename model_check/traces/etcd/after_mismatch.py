@@ -1,7 +1,9 @@
-"""Takes an invalid line of etcd/raft as given, so that the check can go on behind it: `trace validate --continue`.
+"""Takes an invalid line of etcd/raft as given, so that the check can go on behind it:
+`trace validate --continue`.
 
-The line is explained once more, by a replay that forbids nothing: a step is taken without the rule that forbids it, the spec's node gets the values that
-the line shows, and a message says what the line says. So later lines are compared with what the node has really done.
+The line is explained once more, by a replay that forbids nothing: a step is taken without the rule
+that forbids it, the spec's node gets the values that the line shows, and a message says what the
+line says. So later lines are compared with what the node has really done.
 """
 
 from __future__ import annotations
@@ -58,7 +60,10 @@ class _Permissive(Replay):
         """The node's log before the line."""
 
     def take(self, action: str, *arguments: Any) -> None:
-        """Take a step, if need be without the rules that forbid it. Raises TraceMismatch if it is still impossible."""
+        """Take a step, if need be without the rules that forbid it.
+
+        Raises TraceMismatch if it is still impossible.
+        """
         context = self.run.protocol.context
         rules = context.without
         try:
@@ -104,7 +109,10 @@ class _Permissive(Replay):
         self.run.add(where, self.sent[m][0])
 
     def _message(self, m: WireMessage) -> Message:
-        """The spec's message for one that a line shows. Its entries are the sender's, as far as the sender has them."""
+        """The spec's message for one that a line shows.
+
+        Its entries are the sender's, as far as the sender has them.
+        """
         source, kind = self.cluster.nodes[m.source], _KINDS[m.type]
         prev = 0 if kind == Kind.SNAPSHOT else m.index
         last = prev + m.entries
@@ -125,7 +133,9 @@ class _Permissive(Replay):
         )
 
     def _set_log(self, n: Node, length: int) -> None:
-        """Give a node's log a length: with entries that it had before the line, or with unknown ones."""
+        """Give a node's log a length: with entries that it had before the line, or with unknown
+        ones.
+        """
         log = self.run.peek("log", n)
         if length != len(log):
             longer = (*log, *self._log[len(log) :])[:length]

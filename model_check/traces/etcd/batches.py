@@ -1,4 +1,7 @@
-"""Explains the lines of etcd/raft about proposals. The library logs each proposal before it appends the batch, and an acknowledgement after it."""
+"""Explains the lines of etcd/raft about proposals.
+
+The library logs each proposal before it appends the batch, and an acknowledgement after it.
+"""
 
 from __future__ import annotations
 
@@ -11,11 +14,16 @@ from model_check.traces.verdict import TraceMismatch
 from spec.etcd_raft.records import Node
 
 _UNTRACED: tuple[tuple[str, int], ...] = ()
-"""An untraced change that names no node: it ends a joint configuration, or only updates what the cluster stores about a node."""
+"""An untraced change that names no node: it ends a joint configuration, or only updates what the
+cluster stores about a node.
+"""
 
 
 def accept(replay: Replay, event: Event, n: Node) -> None:
-    """Check that a proposal can be appended, and keep it until its batch is complete. Its line comes before the batch is appended."""
+    """Check that a proposal can be appended, and keep it until its batch is complete.
+
+    Its line comes before the batch is appended.
+    """
     item = event.changes if event.name == "ChangeConf" else None
     batch = replay.phases[n].batch
     if not batch and not replay.run.peek("opening", n):
@@ -35,8 +43,9 @@ def accept(replay: Replay, event: Event, n: Node) -> None:
 def ways_to_append(replay: Replay, event: Event, n: Node) -> list[Way]:
     """A leader appends the proposals that it accepted, and acknowledges them to itself.
 
-    The lines do not show the position of a change in its batch, nor whether a change with one part is joint. The leader may also have
-    dropped a change because too many entries were uncommitted. A batch has at most one change, because the next change must wait for it.
+    The lines do not show the position of a change in its batch, nor whether a change with one part
+    is joint. The leader may also have dropped a change because too many entries were uncommitted. A
+    batch has at most one change, because the next change must wait for it.
     """
     batch = replay.phases[n].batch
     changes: list[Proposal] = [c for c in batch if c is not None]
@@ -67,7 +76,10 @@ def _append(
     replay: Replay, event: Event, n: Node, batch: tuple[Proposal, ...], joint: bool
 ) -> None:
     if not batch and event.log == len(replay.run.peek("log", n)):
-        why = f"node {event.node} must not acknowledge entry {event.log} to itself again: it has appended nothing since"
+        why = (
+            f"node {event.node} must not acknowledge entry {event.log} to itself again: "
+            "it has appended nothing since"
+        )
         raise TraceMismatch("acknowledge", f"log > {event.log}", why)
     replay.now(n, batch=())
     if replay.run.peek("handling", n) is not None:
@@ -78,7 +90,10 @@ def _append(
 
 
 def _propose(replay: Replay, n: Node, item: Proposal, joint: bool) -> int:
-    """Append a proposal. Returns the mark after the changes that this step needs applied, and before the proposal itself."""
+    """Append a proposal.
+
+    Returns the mark after the changes that this step needs applied, and before the proposal itself.
+    """
     if item is None:
         mark = replay.run.mark()
         replay.take("propose", n)

@@ -1,13 +1,16 @@
-"""Checks a trace of etcd/raft against `spec/etcd_raft/`: explains line after line, and backtracks if a line is invalid.
+"""Checks a trace of etcd/raft against `spec/etcd_raft/`: explains line after line, and backtracks
+if a line is invalid.
 
-Most lines have one explanation. The others are choices (`explanations.py`). If a line is invalid, the search returns to the latest
-choice on which this line depends; a change at any other choice would not help. A line depends on the choices made at its node, and at
-the nodes from which that node has received messages. If all explanations at a choice fail, the search returns to the earlier choices
-on which any of these failures depends. `invalid` means that no explanation is left.
+Most lines have one explanation. The others are choices (`explanations.py`). If a line is invalid,
+the search returns to the latest choice on which this line depends; a change at any other choice
+would not help. A line depends on the choices made at its node, and at the nodes from which that
+node has received messages. If all explanations at a choice fail, the search returns to the earlier
+choices on which any of these failures depends. `invalid` means that no explanation is left.
 
-Choices multiply, and most are irrelevant to a failure that seems to depend on them. Heuristic: if all explanations at a choice lead to
-the same failures, the search does not return to that choice for them. A trace that is found invalid in this way is checked a second
-time without the heuristic. `effort.py` limits both searches.
+Choices multiply, and most are irrelevant to a failure that seems to depend on them. Heuristic: if
+all explanations at a choice lead to the same failures, the search does not return to that choice
+for them. A trace that is found invalid in this way is checked a second time without the heuristic.
+`effort.py` limits both searches.
 """
 
 from __future__ import annotations
@@ -34,7 +37,9 @@ MOST_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""
 
 Outcome = frozenset[tuple[int, str, str]]
-"""Failures. Each has the position of the line among the events, the step, and the wrong field with its value in the spec, if a field is wrong."""
+"""Failures. Each has the position of the line among the events, the step, and the wrong field with
+its value in the spec, if a field is wrong.
+"""
 Choices = frozenset[int]
 """Positions, among the events, of lines with several explanations."""
 WayKey = tuple[Any, ...]
@@ -49,7 +54,8 @@ class _Choice:
         position: The line's position among the events.
         mark: The run's mark before the line. `phases` and `past` are also from before it.
         ways: The explanations that have not been tried.
-        blamed: The earlier choices on which this line's explanations, or the failures after them, depend.
+        blamed: The earlier choices on which this line's explanations, or the failures after them,
+            depend.
         taken: The explanation that is being tried.
         led: The failures that followed from the explanations tried so far.
     """
@@ -67,7 +73,9 @@ class _Choice:
 def behaviour(
     events: list[Event], most: int, invalid: int | None = None
 ) -> tuple[Trace, tuple[str, ...]]:
-    """The last steps of the spec up to the farthest line that was reached, at most so many, and the names of the nodes in the trace."""
+    """The last steps of the spec up to the farthest line that was reached, at most so many, and the
+    names of the nodes in the trace.
+    """
     checker = TraceChecker(events)
     verdict, _, _ = checker.check(invalid)
     cluster = checker.replay.cluster
@@ -166,7 +174,8 @@ class TraceChecker:
         # The choices on which nodes, messages and configurations depend.
         self._past: dict[Node, Choices] = dict.fromkeys(self.replay.phases, _NONE)
         self._origin: dict[WireMessage | ConfigAt, Choices] = {}
-        # Combinations of explanations that have failed: latest line -> its explanation -> the others {line: explanation}, and the failures.
+        # Combinations of explanations that have failed: latest line -> its explanation -> the
+        # others {line: explanation}, and the failures.
         self._failed: defaultdict[int, dict[WayKey, list[tuple[dict[int, WayKey], Outcome]]]] = (
             defaultdict(dict)
         )
@@ -205,7 +214,10 @@ class TraceChecker:
         return "invalid", self.farthest, line
 
     def go_on(self) -> None:
-        """Take the invalid line as given, and go to the next one. The explanations of all lines before it are final."""
+        """Take the invalid line as given, and go to the next one.
+
+        The explanations of all lines before it are final.
+        """
         replay, (state, phases) = self.replay, self._before
         replay.run, replay.phases, replay.position = (
             Run(replay.cluster.protocol, state),
@@ -240,7 +252,10 @@ class TraceChecker:
         return self._choices[-1]
 
     def _finds_way(self, choice: _Choice) -> bool:
-        """Try the remaining explanations of a line. If all fail, remove the line from the choices."""
+        """Try the remaining explanations of a line.
+
+        If all fail, remove the line from the choices.
+        """
         event, replay = self.events[choice.position], self.replay
         replay.run.line = event.line
         refusal: TraceMismatch | None = None
@@ -293,7 +308,10 @@ class TraceChecker:
         return False
 
     def _outcome(self, choice: _Choice) -> Outcome:
-        """All failures that followed from the explanations of a line. With the heuristic, irrelevant choices are removed from `blamed`."""
+        """All failures that followed from the explanations of a line.
+
+        With the heuristic, irrelevant choices are removed from `blamed`.
+        """
         outcome: Outcome = frozenset().union(*choice.led)
         if self.uses_heuristic:
             if len(choice.led) == 1:
@@ -323,7 +341,9 @@ class TraceChecker:
         return latest
 
     def _known_failure(self, position: int, way: WayKey) -> tuple[Choices, Outcome] | None:
-        """The earlier choices with which this explanation is known to fail, and the failures; None if it is not known to fail."""
+        """The earlier choices with which this explanation is known to fail, and the failures; None
+        if it is not known to fail.
+        """
         found = self._failed[position].get(way)
         if found is None:
             return None
@@ -372,7 +392,8 @@ class TraceChecker:
         if choice.phases:
             past |= {choice.position}
         if m is not None and event.name.startswith("Receive"):
-            # If no line shows the sending of a snapshot, the snapshot depends on everything that its sender depends on.
+            # If no line shows the sending of a snapshot, the snapshot depends on everything that
+            # its sender depends on.
             origin = self._origin.get(m, self._past[self.replay.cluster.nodes[m.source]])
             past = past if origin <= past else past | origin
         if event.name == "InitState" and not choice.phases:

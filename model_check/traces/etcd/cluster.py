@@ -1,4 +1,6 @@
-"""Reads a trace of etcd/raft ahead: its nodes, their names in trace and spec, and what later lines of each node show."""
+"""Reads a trace of etcd/raft ahead: its nodes, their names in trace and spec, and what later lines
+of each node show.
+"""
 
 from __future__ import annotations
 
@@ -97,7 +99,9 @@ class TracedCluster:
         return sorted((w for w in run.peek("writes") if w.node == n), key=lambda w: w.slot)
 
     def describe(self, run: Run, n: Node) -> tuple[tuple[str, str], ...]:
-        """A node's state in the trace's terms, with the votes of a candidate or the matchIndex values of a leader."""
+        """A node's state in the trace's terms, with the votes of a candidate or the matchIndex
+        values of a leader.
+        """
         config: Config = run.peek("config", n)
         vote, m, log, role = (
             run.peek("vote", n),
@@ -118,7 +122,8 @@ class TracedCluster:
         if m is not None:
             wire = self.wire(m)
             state["received"] = (
-                f"{wire.type} from {wire.source} (term {wire.term}, index {wire.index}, logTerm {wire.log_term}, entries {wire.entries})"
+                f"{wire.type} from {wire.source} (term {wire.term}, index {wire.index}, "
+                f"logTerm {wire.log_term}, entries {wire.entries})"
             )
         if role == "LEADER":
             state["match"] = ", ".join(
@@ -145,24 +150,31 @@ class TracedCluster:
         )
 
     def next_append(self, position: int, target: int) -> WireMessage | None:
-        """The next MsgApp that the leader at `position` sends to `target`; None if it sends none before it loses its role."""
+        """The next MsgApp that the leader at `position` sends to `target`; None if it sends none
+        before it loses its role.
+        """
         leading = takewhile(lambda event: event.role == "StateLeader", self.later(position))
         sent = (event.wire for event in leading if event.name == "SendAppendEntriesRequest")
         return next((m for m in sent if m.type == "MsgApp" and m.target == target), None)
 
     def outgoing_after(self, position: int) -> tuple[int, ...] | None:
-        """The outgoing voters in the node's next line; None if there is no next line, or if the node restarts."""
+        """The outgoing voters in the node's next line; None if there is no next line, or if the
+        node restarts.
+        """
         return next((event.conf[1] for event in self.later(position, "InitState")), None)
 
     def has_asked_for_pre_votes(self, position: int) -> bool:
         """Whether the node has ever sent pre-vote requests.
 
-        They have no line of their own. They leave with the first Ready after the node became pre-candidate.
+        They have no line of their own. They leave with the first Ready after the node became
+        pre-candidate.
         """
         return self._asked.get(self.events[position].node, position) < position
 
     def _first_pre_votes(self) -> dict[int, int]:
-        """For each node that was a pre-candidate: the position of its first Ready since then, even if it is a follower again by then."""
+        """For each node that was a pre-candidate: the position of its first Ready since then, even
+        if it is a follower again by then.
+        """
         found: dict[int, int] = {}
         standing: set[int] = set()
         for position, event in enumerate(self.events):
@@ -175,7 +187,8 @@ class TracedCluster:
     def is_applied(self, change: Change, before: Config, after: Config, position: int) -> bool:
         """Whether lines show that a change was applied and led from one configuration to the other.
 
-        The node's own next lines count. Lines of other nodes count only if the change was proposed once.
+        The node's own next lines count. Lines of other nodes count only if the change was proposed
+        once.
         """
         old, new, outgoing = (
             (self.shown(before.incoming), self.shown(before.outgoing)),
@@ -219,14 +232,18 @@ class TracedCluster:
         return [self.change(line.changes, False) for line in lines]
 
     def applies_founding(self, position: int) -> bool:
-        """Whether later lines of the node certainly apply a founding entry: they apply a change while only founding entries are committed."""
+        """Whether later lines of the node certainly apply a founding entry: they apply a change
+        while only founding entries are committed.
+        """
         early = takewhile(
             lambda event: event.commit <= len(self.peers), self.later(position, "InitState")
         )
         return any(event.name == "ApplyConfChange" for event in early)
 
     def repeats_from(self, position: int) -> int:
-        """Count the node's lines, from `position` to its next Ready, that apply a change without changing the voters."""
+        """Count the node's lines, from `position` to its next Ready, that apply a change without
+        changing the voters.
+        """
         first = self.events[position]
         unchanged = takewhile(
             lambda event: event.name not in ("Ready", "InitState") and event.conf == first.conf,
@@ -239,7 +256,9 @@ class TracedCluster:
 
     @cached_property
     def _applied(self) -> frozenset[tuple[Any, ...]]:
-        """The configurations before and after each applied change, without the founding members' changes."""
+        """The configurations before and after each applied change, without the founding members'
+        changes.
+        """
         return frozenset(
             (event.conf, event.new_conf, self.outgoing_after(position))
             for position, event in enumerate(self.events)
@@ -256,7 +275,8 @@ class TracedCluster:
 
     def change(self, changes: tuple[tuple[str, int], ...], joint: bool) -> Change:
         """The spec's change for the changes in a proposal's line."""
-        # The last action for a node counts. An action for nobody is one that the application has replaced with an empty one.
+        # The last action for a node counts. An action for nobody is one that the application has
+        # replaced with an empty one.
         last = {number: action for action, number in changes if number != NOBODY}
         voters, removed, learners = (
             self.members(number for number in last if last[number] == action) for action in ACTIONS
@@ -279,7 +299,8 @@ class TracedCluster:
     def _first_applied(self, n: Node, position: int) -> int | None:
         """The position where the proposing leader applies the change.
 
-        If that leader restarts first: a position where another node applies a change, before the next change is proposed.
+        If that leader restarts first: a position where another node applies a change, before the
+        next change is proposed.
         """
         crashed, others = False, None
         for later in range(position + 1, len(self.events)):
@@ -299,7 +320,9 @@ class TracedCluster:
         return others
 
     def _founding_peers(self) -> list[int]:
-        """The founding members in the order in which they were added, read from the first node that was set up with them."""
+        """The founding members in the order in which they were added, read from the first node that
+        was set up with them.
+        """
         peers: list[int] = []
         for event in self.events:
             if (
@@ -317,7 +340,9 @@ class TracedCluster:
         return self._beginning_of_founding(peers)
 
     def _beginning_of_founding(self, found: list[int]) -> list[int]:
-        """The founding members of a trace that ends before it names all of them. Unused numbers stand for the others.
+        """The founding members of a trace that ends before it names all of them.
+
+        Unused numbers stand for the others.
 
         Empty if the lines are not the beginning of a cluster.
         """

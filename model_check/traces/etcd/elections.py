@@ -13,7 +13,9 @@ from spec.replicated_log import Term
 
 
 def become_follower(replay: Replay, event: Event, n: Node) -> None:
-    """A node becomes follower, because of a message that it received or for a reason that no line shows."""
+    """A node becomes follower, because of a message that it received or for a reason that no line
+    shows.
+    """
     run = replay.run
     m, term = run.peek("handling", n), run.peek("term", n)
     if m is not None and m.term > term and (m.term == event.term or m.kind != Kind.VOTE):
@@ -38,14 +40,20 @@ def _unannounced(replay: Replay, event: Event, n: Node) -> tuple[Any, ...]:
         return ("abdicate", n)
     if role != Role.PRE_CANDIDATE:
         if not replay.cluster.has_asked_for_pre_votes(replay.position):
-            why = f"node {event.node} must not become follower here: no earlier line gives a reason, and it never asked for pre-votes"
+            why = (
+                f"node {event.node} must not become follower here: no earlier line gives a reason, "
+                "and it never asked for pre-votes"
+            )
             raise TraceMismatch("lose_pre_vote", "role == StatePreCandidate", why)
         stand(replay, n)
     return ("lose_pre_vote", n)
 
 
 def _heard(replay: Replay, term: Term, n: Node) -> Reached:
-    """Another node that has sent messages in `term`. If there is none, the result is a value that the spec rejects."""
+    """Another node that has sent messages in `term`.
+
+    If there is none, the result is a value that the spec rejects.
+    """
     said = [Reached(term, p) for p in replay.phases if p != n]
     reached = replay.run.peek("reached")
     heard = next((x for x in said if x in reached), None)
@@ -99,7 +107,9 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 
 
 def forget_before_vote(replay: Replay, event: Event, n: Node) -> None:
-    """A follower grants a vote although it knew a leader in this term: its application called `ForgetLeader` before."""
+    """A follower grants a vote although it knew a leader in this term: its application called
+    `ForgetLeader` before.
+    """
     m = event.wire
     if (
         m.type != "MsgVote"

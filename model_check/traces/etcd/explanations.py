@@ -1,8 +1,10 @@
-"""Lists the possible explanations of each line of etcd/raft: one, or several if the trace does not show what happened.
+"""Lists the possible explanations of each line of etcd/raft: one, or several if the trace does not
+show what happened.
 
-Untraced actions of the library are steps of the spec. They are taken when a line needs them. Most can be taken late without loss, because nothing
-depends on them earlier. A write is finished when a message that waited for it arrives. A leader drops entries when it
-sends a snapshot instead of them. It learns of a lost message when it sends again.
+Untraced actions of the library are steps of the spec. They are taken when a line needs them. Most
+can be taken late without loss, because nothing depends on them earlier. A write is finished when a
+message that waited for it arrives. A leader drops entries when it sends a snapshot instead of them.
+It learns of a lost message when it sends again.
 """
 
 from __future__ import annotations

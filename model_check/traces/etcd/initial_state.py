@@ -1,4 +1,6 @@
-"""The state with which each node of an etcd/raft trace begins: an empty disk, or a prepared one, as its first lines show."""
+"""The state with which each node of an etcd/raft trace begins: an empty disk, or a prepared one, as
+its first lines show.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +78,9 @@ def initial_state(cluster: TracedCluster) -> State:
 
 
 def _preset(cluster: TracedCluster, node: int) -> Preset:
-    """What was on a node's disk before its first start: the disk, a commit index, and the configuration with its voters."""
+    """What was on a node's disk before its first start: the disk, a commit index, and the
+    configuration with its voters.
+    """
     life = list(
         islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3)
     )
@@ -117,7 +121,10 @@ def _term_of_presets(events: list[Event], last: int, term: int) -> int:
 
 
 def _config_of_all(cluster: TracedCluster, presets: dict[int, Preset]) -> Config:
-    """The configuration on the prepared disks. Its learners start with it, but are not among its voters."""
+    """The configuration on the prepared disks.
+
+    Its learners start with it, but are not among its voters.
+    """
     for _, _, config in presets.values():
         if config.incoming:
             holders = [

@@ -1,6 +1,8 @@
-"""Decodes the trace lines of etcd/raft (build tag `with_tla`): one event a line, or an error with the line and the field.
+"""Decodes the trace lines of etcd/raft (build tag `with_tla`): one event a line, or an error with
+the line and the field.
 
-`state_trace.go` in etcd-io/raft defines the format. Lines whose `tag` is not `trace` are other log output, and are skipped.
+`state_trace.go` in etcd-io/raft defines the format. Lines whose `tag` is not `trace` are other log
+output, and are skipped.
 """
 
 from __future__ import annotations
@@ -45,12 +47,17 @@ _USUAL = {str(node): node for node in range(256)}
 LONGEST_LOG = 1 << 24
 """In entries, without those that `short_logs.py` leaves out."""
 MOST_NODES = 128
-"""The check stores the progress of each node for each possible leader, so memory grows with the square."""
+"""The check stores the progress of each node for each possible leader, so memory grows with the
+square.
+"""
 
 
 @dataclass(slots=True, unsafe_hash=True)  # never changed; a frozen class takes much longer to make
 class WireMessage:
-    """A message as a line shows it. `entries` is the number of entries, or the last index of a snapshot."""
+    """A message as a line shows it.
+
+    `entries` is the number of entries, or the last index of a snapshot.
+    """
 
     type: str
     term: int
@@ -74,7 +81,8 @@ class Event:
         conf: The incoming and the outgoing voters.
         changes: For ChangeConf: pairs of an action and a node.
         new_conf: For ApplyConfChange: the new incoming voters.
-        own_progress: For a sent MsgApp: the sender's own match and next; None if it is not a member.
+        own_progress: For a sent MsgApp: the sender's own match and next; None if it is not a
+            member.
     """
 
     line: int
@@ -115,7 +123,10 @@ class Event:
 def read_etcd_events(
     lines: Iterable[tuple[int, str]], quickly: Callable[[int, str], Event | None] | None = None
 ) -> list[Event]:
-    """Decode numbered lines. Raises BadLine if a line is malformed. `quickly` is the shortcut of `usual_lines.py`."""
+    """Decode numbered lines.
+
+    Raises BadLine if a line is malformed. `quickly` is the shortcut of `usual_lines.py`.
+    """
     events: list[Event] = []
     file = as_file(lines)
     for line, event in RECORDS.decoded(

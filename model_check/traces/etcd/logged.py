@@ -46,7 +46,10 @@ def _is_record(found: Fields) -> bool:
     return any({"nid", "state", "conf"} <= names for names in inner)
 
 
-_PIECES = f"{field_pattern('tag', 'trace')}|{field_pattern('nid|conf|rejectHint|newconf')}|{names_pattern('nid', 'state', 'conf')}"
+_PIECES = (
+    f"{field_pattern('tag', 'trace')}|{field_pattern('nid|conf|rejectHint|newconf')}"
+    f"|{names_pattern('nid', 'state', 'conf')}"
+)
 RECORDS = Records(_is_record, re.compile(_PIECES, re.IGNORECASE), frozenset())
 
 

@@ -1,4 +1,6 @@
-"""Explains the lines of etcd/raft that apply a change of members, from a log entry or from a snapshot."""
+"""Explains the lines of etcd/raft that apply a change of members, from a log entry or from a
+snapshot.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +16,10 @@ from spec.etcd_raft.records import Config, Kind, Message, Node
 
 
 def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:
-    """A node applies a change, or its application rejects it. The node may have skipped other changes before."""
+    """A node applies a change, or its application rejects it.
+
+    The node may have skipped other changes before.
+    """
     m = replay.run.peek("handling", n)
     if m is not None and m.kind == Kind.SNAPSHOT:
         return [partial(_restore, replay, event, n, m)]
@@ -31,7 +36,10 @@ def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:
 
 
 def _apply_late(replay: Replay, event: Event, n: Node) -> None:
-    """A node applies a change that it received before it restored a snapshot. The snapshot includes the change, so nothing changes now."""
+    """A node applies a change that it received before it restored a snapshot.
+
+    The snapshot includes the change, so nothing changes now.
+    """
     replay.settle(n)
     replay.shows(event, n, "apply_change")
     change, *others = replay.phases[n].late
@@ -44,7 +52,10 @@ def _apply_late(replay: Replay, event: Event, n: Node) -> None:
         or not change.learners <= config.learners
         or change.removed & members
     ):
-        why = f"node {event.node} must not apply this change: the snapshot that it restored already includes it"
+        why = (
+            f"node {event.node} must not apply this change: the snapshot that it restored already "
+            "includes it"
+        )
         raise TraceMismatch("apply_change", "i > self.applied[n]", why)
     _check_voters(replay, event, n)
     replay.now(n, late=tuple(others))
@@ -53,7 +64,8 @@ def _apply_late(replay: Replay, event: Event, n: Node) -> None:
 def _ways_to_lead_there(
     replay: Replay, event: Event, n: Node, ahead: bool
 ) -> list[tuple[int, str]]:
-    """The possible explanations of a line's configuration: how many changes were skipped, and which step followed.
+    """The possible explanations of a line's configuration: how many changes were skipped, and which
+    step followed.
 
     With `ahead`, the configuration must also fit the node's next line.
     """
@@ -76,7 +88,10 @@ def _ways_to_lead_there(
 
 
 def _leads_to(replay: Replay, event: Event, n: Node, action: str, ahead: bool) -> Config | None:
-    """The configuration after a step; None if it does not fit the line. With `ahead`, it must also fit the node's next line."""
+    """The configuration after a step; None if it does not fit the line.
+
+    With `ahead`, it must also fit the node's next line.
+    """
     with replay.trial():
         if replay.run.take(action, n) and (not ahead or _fits_ahead(replay, n)):
             _check_voters(replay, event, n)
@@ -95,7 +110,9 @@ def _apply(replay: Replay, event: Event, n: Node, passed: int, action: str) -> N
 
 
 def pass_over(replay: Replay, n: Node, action: str, *arguments: Any) -> int:
-    """Take a step that requires all earlier changes to be processed. Changes without a line are skipped first.
+    """Take a step that requires all earlier changes to be processed.
+
+    Changes without a line are skipped first.
 
     Returns the mark between the two.
     """
@@ -115,7 +132,9 @@ def pass_over(replay: Replay, n: Node, action: str, *arguments: Any) -> int:
 
 
 def pass_over_up_to(replay: Replay, n: Node, last: int) -> None:
-    """Skip the changes up to `last`: a snapshot up to there shows that the node has processed them."""
+    """Skip the changes up to `last`: a snapshot up to there shows that the node has
+    processed them.
+    """
     while (i := _next_change(replay, n)) is not None and i <= last and _rejects(replay, n):
         pass
 
@@ -135,8 +154,9 @@ def _founding_left(replay: Replay, n: Node) -> int:
 def _passes_over(replay: Replay, n: Node) -> bool:
     """Skip the node's next change, which needs no line. Returns whether the spec allows this.
 
-    The founding members are members from the start, so the application may skip the founding entries: all of them or none. A node that was
-    set up with the founding members may have started after any of these entries. The trace does not show which of them it applies.
+    The founding members are members from the start, so the application may skip the founding
+    entries: all of them or none. A node that was set up with the founding members may have started
+    after any of these entries. The trace does not show which of them it applies.
     """
     if not _founding_left(replay, n):
         return _rejects(replay, n)
@@ -150,7 +170,10 @@ def _passes_over(replay: Replay, n: Node) -> bool:
 
 
 def _rejects(replay: Replay, n: Node) -> bool:
-    """Let the application reject the next change, which leaves no line. This is assumed only if no line shows that the change was applied."""
+    """Let the application reject the next change, which leaves no line.
+
+    This is assumed only if no line shows that the change was applied.
+    """
     i = _next_change(replay, n)
     if i is None or _founding_left(replay, n):
         return False
@@ -167,7 +190,10 @@ def _check_voters(replay: Replay, event: Event, n: Node) -> None:
     """Raise TraceMismatch if the present voters differ from those in the line."""
     incoming = replay.cluster.shown(replay.run.peek("config", n).incoming)
     if event.new_conf != incoming:
-        why = f"node {event.node} must have the voters {text(incoming)} after this change, not {text(event.new_conf)}"
+        why = (
+            f"node {event.node} must have the voters {text(incoming)} after this change, "
+            f"not {text(event.new_conf)}"
+        )
         raise TraceMismatch("apply_change", f"newconf == {text(incoming)}", why)
 
 

@@ -78,7 +78,10 @@ def step_mismatch(
     if because:
         why = f"{name} must not {deed} here: {because}"
     if action == "drop" and (m := run.peek("handling", arguments[0])) is not None:
-        why = f"{name} must first handle the {cluster.wire(m).type} that it received from {cluster.name(m.source)}"
+        why = (
+            f"{name} must first handle the {cluster.wire(m).type} that it received from "
+            f"{cluster.name(m.source)}"
+        )
     return (
         TraceMismatch(action, refusal.conjunct, why, refusal.place, cited)
         if why
@@ -122,7 +125,10 @@ def _against_rule(
         )
     if action == "advance_commit" and rule == "commit only entries of the current term":
         i, log, term = arguments[1], run.peek("log", n), run.peek("term", n)
-        why = f"{name} must not commit entry {i} yet: the entry is of term {log[i - 1].term}, and {name} leads term {term}"
+        why = (
+            f"{name} must not commit entry {i} yet: the entry is of term {log[i - 1].term}, "
+            f"and {name} leads term {term}"
+        )
     elif action == "advance_commit" and rule:
         holders = frozenset(p for p in cluster.ids if run.peek("match_index", n, p) >= arguments[1])
         return _no_majority(
@@ -135,9 +141,15 @@ def _against_rule(
             "is known to be on",
         )
     elif rule == "apply committed changes before campaigning":
-        why = f"{name} must not start an election yet: it has not applied a committed change of members"
+        why = (
+            f"{name} must not start an election yet: "
+            "it has not applied a committed change of members"
+        )
     elif rule == "one change at a time":
-        why = f"{name} must not append another change of members: the one at entry {run.peek('pending_change', n)} is not applied yet"
+        why = (
+            f"{name} must not append another change of members: "
+            f"the one at entry {run.peek('pending_change', n)} is not applied yet"
+        )
     return Reason(why, NAMED.get(rule, ""))
 
 
@@ -150,7 +162,9 @@ def _no_majority(
     members: frozenset[Node],
     has: str,
 ) -> Reason:
-    """The sentence that `members` are not a majority of the new voters, or of the old voters in a joint configuration."""
+    """The sentence that `members` are not a majority of the new voters, or of the old voters in a
+    joint configuration.
+    """
     config: Config = run.peek("config", n)
     supporters, voters, old_voters = (
         [*map(str, cluster.shown(group))] for group in (members, config.incoming, config.outgoing)
@@ -162,7 +176,10 @@ def field_mismatch(event: Event, action: str, field: str, wanted: Any, seen: Any
     """The reason why a node must not have the value that a line shows."""
     name, conjunct = field.removeprefix("state."), f"{field} == {text(wanted)}"
     if action.startswith("restart"):
-        why = f"node {event.node} comes up with {name} {text(seen)}, but its disk held {name} {text(wanted)}"
+        why = (
+            f"node {event.node} comes up with {name} {text(seen)}, but its disk held {name} "
+            f"{text(wanted)}"
+        )
         return TraceMismatch(
             action,
             conjunct,
@@ -193,7 +210,10 @@ def field_mismatch(event: Event, action: str, field: str, wanted: Any, seen: Any
 def message_mismatch(
     cluster: TracedCluster, run: Run, action: str, wanted: WireMessage, seen: WireMessage
 ) -> TraceMismatch:
-    """The reason why a node must not send a message with these values. `run` is in the state before the step that creates the message."""
+    """The reason why a node must not send a message with these values.
+
+    `run` is in the state before the step that creates the message.
+    """
     different = differences(wanted, seen)
     conjunct = f"msg.{different[0][0]} == {text(different[0][1])}"
     if action == "answer_vote" and wanted.reject and not seen.reject:
@@ -224,13 +244,21 @@ def _vote_mismatch(
     else:
         rule = "candidate's log must be up to date"
         own = f"(last term {log[-1].term if log else 0}, index {len(log)})"
-        why += f": node {seen.target}'s log (last term {m.log_term}, index {m.index}) is behind node {seen.source}'s {own}"
+        why += (
+            f": node {seen.target}'s log (last term {m.log_term}, index {m.index}) is behind node "
+            f"{seen.source}'s {own}"
+        )
     return TraceMismatch("answer_vote", conjunct, why, rule=NAMED[rule])
 
 
 def never_sent(cluster: TracedCluster, position: int, message: WireMessage) -> str:
-    """The reason why a message cannot have been received, with the most similar message that was sent."""
-    why = f"no matching send: node {message.source} never sent this {message.type} to node {message.target} before line {cluster.events[position].line}"
+    """The reason why a message cannot have been received, with the most similar message that was
+    sent.
+    """
+    why = (
+        f"no matching send: node {message.source} never sent this {message.type} to node "
+        f"{message.target} before line {cluster.events[position].line}"
+    )
     ends = message.type, message.source, message.target
     before = [
         event

@@ -16,7 +16,9 @@ from spec.etcd_raft.records import Config, Kind, Message, Node, Progress
 from spec.replicated_log import Index
 
 Untraced = tuple[Any, ...]
-"""A step that the library does not trace, taken before the line's own step: the action and its arguments."""
+"""A step that the library does not trace, taken before the line's own step: the action and its
+arguments.
+"""
 
 
 def send_request(replay: Replay, event: Event, n: Node) -> None:
@@ -36,7 +38,10 @@ def send_request(replay: Replay, event: Event, n: Node) -> None:
         own = int(replay.run.peek("match_index", n, n)), int(replay.run.peek("next_index", n, n))
         wanted = own if _names(replay.run.peek("config", n), n) else None
         if event.own_progress != wanted:
-            why = f"node {event.node}'s own match and next must be {text(wanted)}, not {text(event.own_progress)}"
+            why = (
+                f"node {event.node}'s own match and next must be {text(wanted)}, "
+                f"not {text(event.own_progress)}"
+            )
             raise TraceMismatch("send_append", f"prop == {text(wanted)}", why)
         _reach_next(replay, n, p, message.index + 1)
         replay.take(action := "send_append", n, p, Index(message.index + message.entries))
@@ -100,7 +105,10 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 
 
 def ways_to_receive(replay: Replay, event: Event, n: Node) -> list[Way]:
-    """A node receives a message. Before that, a leader may have learned that its MsgApp was lost, or may have compacted its log."""
+    """A node receives a message.
+
+    Before that, a leader may have learned that its MsgApp was lost, or may have compacted its log.
+    """
     return [
         partial(_receive, replay, event, n, before)
         for before in ((), *_untraced_before(replay, event, n))
@@ -108,7 +116,9 @@ def ways_to_receive(replay: Replay, event: Event, n: Node) -> list[Way]:
 
 
 def _untraced_before(replay: Replay, event: Event, n: Node) -> list[Untraced]:
-    """The untraced steps that may come before an acknowledgement, judging by the leader's next MsgApp to the same member."""
+    """The untraced steps that may come before an acknowledgement, judging by the leader's next
+    MsgApp to the same member.
+    """
     m, run = event.wire, replay.run
     if m.type != "MsgAppResp" or m.reject or m.source == event.node:
         return []
@@ -117,14 +127,16 @@ def _untraced_before(replay: Replay, event: Event, n: Node) -> list[Untraced]:
     if progress == Progress.REPLICATE and run.peek("next_index", n, p) > m.index + 1:
         sent = replay.cluster.next_append(replay.position, m.source)
         if sent is not None and sent.index == m.index:
-            # The leader sends again from the acknowledged entry on, though it had sent more: its application has reported a lost message.
+            # The leader sends again from the acknowledged entry on, though it had sent more: its
+            # application has reported a lost message.
             return [("report_unreachable", n, p)]
     if progress == Progress.SNAPSHOT and run.peek("pending_snapshot", n, p) > m.index >= run.peek(
         "compacted", n
     ):
         sent = replay.cluster.next_append(replay.position, m.source)
         if sent is None or sent.index != m.index:
-            # The leader does not continue from the acknowledged entry: it had already compacted the entries after it.
+            # The leader does not continue from the acknowledged entry: it had already compacted the
+            # entries after it.
             return [("compact", n, Index(m.index + 1))]
     return []
 
@@ -166,7 +178,10 @@ def _receive(replay: Replay, event: Event, n: Node, before: Untraced) -> None:
 
 
 def _later_snapshot(replay: Replay, message: WireMessage) -> Message | None:
-    """A snapshot that the sender's application sent in place of the library's. It covers all entries that the application had applied."""
+    """A snapshot that the sender's application sent in place of the library's.
+
+    It covers all entries that the application had applied.
+    """
     if message.type != "MsgSnap":
         return None
     run, p = replay.run, replay.cluster.nodes[message.source]
@@ -201,7 +216,9 @@ def _arrives(replay: Replay, n: Node, m: Message) -> bool:
 
 
 def _report_before_recount(replay: Replay, event: Event, n: Node) -> None:
-    """Take an untraced report if a leader looks for committed entries after an acknowledgement with no news."""
+    """Take an untraced report if a leader looks for committed entries after an acknowledgement with
+    no news.
+    """
     message = event.wire
     p = replay.cluster.nodes[message.source]
     if (

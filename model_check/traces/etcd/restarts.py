@@ -1,4 +1,7 @@
-"""Lists the possible restarts of an etcd/raft node after a crash. Those that fit the node's next lines best come first."""
+"""Lists the possible restarts of an etcd/raft node after a crash.
+
+Those that fit the node's next lines best come first.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,8 @@ class Restart:
 
     Attributes:
         done: How many writes of the node's queue were finished.
-        vouched: A commit index that the application had applied but no write contains; None if there is none.
+        vouched: A commit index that the application had applied but no write contains; None if
+            there is none.
         action: The step, `restart` or `restart_torn`.
         arguments: The step's arguments after the node.
         shown: How many of the node's first lines fit the resulting state.
@@ -71,7 +75,9 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
 def _disks(
     cluster: TracedCluster, run: Run, life: list[Event], n: Node
 ) -> Iterator[tuple[int, Index | None, KnownCommit, Disk]]:
-    """The possible contents of the disk: finished writes, the commit index that the application vouches for, the known commit index, and the rest."""
+    """The possible contents of the disk: finished writes, the commit index that the application
+    vouches for, the known commit index, and the rest.
+    """
     disks = [run.peek("disk", n), *(w.disk for w in cluster.writes(run, n))]
     known = [k for k in run.peek("known_commits") if k.node == n]
     for k in known:
@@ -86,8 +92,8 @@ def _disks(
 def _configs(cluster: TracedCluster, run: Run, compacted: int) -> list[ConfigAt]:
     """The configurations that the application may have stored.
 
-    Founding entries change nothing, and the application may skip those after its snapshot. So one position stands for all positions among the
-    founding entries: the first that a snapshot allows.
+    Founding entries change nothing, and the application may skip those after its snapshot. So one
+    position stands for all positions among the founding entries: the first that a snapshot allows.
     """
     founding = len(cluster.peers)
     found: list[ConfigAt] = sorted(run.peek("configs"), key=lambda c: c.index)
@@ -105,7 +111,10 @@ def _steps(
     disk: Disk,
     known: KnownCommit,
 ) -> Iterator[tuple[str, tuple[Any, ...]]]:
-    """The steps that lead from a disk to a log of the length in the line. The configuration argument is still missing."""
+    """The steps that lead from a disk to a log of the length in the line.
+
+    The configuration argument is still missing.
+    """
     if disk.log.last == start.log:
         yield "restart", (known, Index(start.commit))
     torn = next((w for w in cluster.writes(run, n) if w.slot == done + 1), None)
@@ -117,7 +126,9 @@ def _steps(
 
 
 def _life(cluster: TracedCluster, position: int) -> list[Event]:
-    """The node's lines, from a start on, that show what its disk held: up to its next change of configuration or its next start."""
+    """The node's lines, from a start on, that show what its disk held: up to its next change of
+    configuration or its next start.
+    """
     life = [cluster.events[position]]
     for following in cluster.later(position, "InitState"):
         life.append(following)
@@ -129,7 +140,9 @@ def _life(cluster: TracedCluster, position: int) -> list[Event]:
 def _shown(
     cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> int:
-    """How many of a node's first lines fit a disk and a configuration that the application may have stored."""
+    """How many of a node's first lines fit a disk and a configuration that the application may have
+    stored.
+    """
     incoming, outgoing = cluster.shown(c.config.incoming), cluster.shown(c.config.outgoing)
     if len(life) < 2 or life[1].name != "ApplyConfChange" or life[1].new_conf != incoming:
         return 1
@@ -143,7 +156,9 @@ def _shown(
 def _fits_later(
     cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> bool:
-    """Whether the configuration fits the node's first applied change, or an election that it starts before."""
+    """Whether the configuration fits the node's first applied change, or an election that it starts
+    before.
+    """
     if len(life) < 4 or life[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
         return True
     changes = (

@@ -1,4 +1,6 @@
-"""Explains the lines with which an etcd/raft node starts: the first time, after a crash, or with founding members."""
+"""Explains the lines with which an etcd/raft node starts: the first time, after a crash, or with
+founding members.
+"""
 
 from __future__ import annotations
 
@@ -17,8 +19,9 @@ from spec.language import State
 def ways_to_start(replay: Replay, event: Event, n: Node) -> list[Way]:
     """A node starts with any disk that a crash may have left.
 
-    If some disk fits all of the node's first lines, the disks that do not are left out, because these lines would reject them. Disks that lead
-    to the same state as an earlier one are left out, too: a finished write equals a write that was torn at its very end.
+    If some disk fits all of the node's first lines, the disks that do not are left out, because
+    these lines would reject them. Disks that lead to the same state as an earlier one are left out,
+    too: a finished write equals a write that was torn at its very end.
     """
     if replay.phases[n].boot == "off":
         return [partial(_start, replay, event, n, "start")]
@@ -53,7 +56,11 @@ def _come_back(replay: Replay, event: Event, n: Node, restart: Restart) -> None:
 
 
 def _start_shows(replay: Replay, event: Event, n: Node, action: str) -> None:
-    """Compare a start's line with the spec. The node shows its log and the end of its snapshot. It has not yet read anything else from its disk."""
+    """Compare a start's line with the spec.
+
+    The node shows its log and the end of its snapshot. It has not yet read anything else from its
+    disk.
+    """
     compacted = int(replay.run.peek("compacted", n))
     replay.shows(
         event,
@@ -76,7 +83,10 @@ def boot(replay: Replay, event: Event, n: Node) -> None:
         _start_shows(replay, event, n, "restart")
         incoming = replay.cluster.shown(replay.run.peek("config", n).incoming)
         if event.new_conf != incoming:
-            why = f"node {event.node} comes up with the voters {text(event.new_conf)}, but its disk held {text(incoming)}"
+            why = (
+                f"node {event.node} comes up with the voters {text(event.new_conf)}, "
+                f"but its disk held {text(incoming)}"
+            )
             raise TraceMismatch("restart", f"newconf == {text(incoming)}", why)
         replay.phases[n] = Phase(boot="begin")
     elif stands_at == "begin" and event.name == "BecomeFollower":
@@ -88,7 +98,10 @@ def boot(replay: Replay, event: Event, n: Node) -> None:
         wanted = {"off": "InitState", "restore": "ApplyConfChange", "begin": "BecomeFollower"}[
             stands_at
         ]
-        why = f"node {event.node} is {'not running' if stands_at == 'off' else 'starting'}: {wanted} must come before {event.name}"
+        why = (
+            f"node {event.node} is {'not running' if stands_at == 'off' else 'starting'}: "
+            f"{wanted} must come before {event.name}"
+        )
         raise TraceMismatch("restart", f"name == {wanted}", why)
 
 
@@ -127,7 +140,10 @@ def found(replay: Replay, event: Event, n: Node) -> None:
     wanted = tuple(sorted(peers[: phase.founding + 1]))
     replay.shows(event, n, "found", conf=(known, ()))
     if event.name != "ApplyConfChange" or event.new_conf != wanted:
-        why = f"node {event.node} must apply the founding members one by one: the next voters are {text(wanted)}"
+        why = (
+            f"node {event.node} must apply the founding members one by one: "
+            f"the next voters are {text(wanted)}"
+        )
         raise TraceMismatch("found", f"newconf == {text(wanted)}", why)
     count = phase.founding + 1
     replay.phases[n] = Phase(boot="founded" if count < len(peers) else "", founding=count)

@@ -1,4 +1,6 @@
-"""Replays a trace of etcd/raft: the run of the spec, the unfinished work of each node, and the comparison with a line."""
+"""Replays a trace of etcd/raft: the run of the spec, the unfinished work of each node, and the
+comparison with a line.
+"""
 
 from __future__ import annotations
 
@@ -25,21 +27,25 @@ ROLES = {
 }
 
 Way = partial[None]
-"""A possible explanation of a line. It takes the spec's steps, and raises TraceMismatch if they do not fit the line. Its arguments identify it."""
+"""A possible explanation of a line. It takes the spec's steps, and raises TraceMismatch if they do
+not fit the line. Its arguments identify it.
+"""
 Proposal = tuple[tuple[str, int], ...] | None
 """The parts of a change of members; None for a command."""
 
 
 @dataclass(frozen=True)
 class Phase:
-    """A node's position within an operation that has several lines, but at most one step in the spec.
+    """A node's position within an operation that has several lines, but at most one step in the
+    spec.
 
     Attributes:
         boot: Which line of the start comes next, until the node has started.
         founding: How many lines about founding members have come.
         began: Among founding entries, the index of the configuration with which the node started.
         batch: The proposals that were logged but not yet appended. None stands for a command.
-        late: Changes that were handed to the application, but not applied before it restored a snapshot that includes them.
+        late: Changes that were handed to the application, but not applied before it restored a
+            snapshot that includes them.
         handed_out: Whether the Ready of the node's next line was already taken.
     """
 
@@ -78,14 +84,20 @@ class Replay:
             if self.run.take(action, *arguments):
                 return
         except SpecError as undefined:
-            why = f"{self.cluster.name(arguments[0])} must not take the step `{action}` here: it reads a value that does not exist ({undefined.message})"
+            why = (
+                f"{self.cluster.name(arguments[0])} must not take the step `{action}` here: "
+                f"it reads a value that does not exist ({undefined.message})"
+            )
             raise TraceMismatch(action, "", why) from None
         if self.quiet:
             raise TraceMismatch(action, "", "")
         raise step_mismatch(self.cluster, self.run, action, arguments)
 
     def send(self, event: Event, action: str, n: Node, *arguments: Any) -> None:
-        """Take a step that sends a message. Compare the line with the state after it, and with the message."""
+        """Take a step that sends a message.
+
+        Compare the line with the state after it, and with the message.
+        """
         mark = self.run.mark()
         self.take(action, n, *arguments)
         self.shows(event, n, action)
@@ -112,20 +124,26 @@ class Replay:
         return self.phases[n].boot not in ("off", "restore", "begin")
 
     def settle(self, n: Node) -> None:
-        """Finish what node n may leave open before it does anything else: it ignores a received message, and drops changes that were not appended."""
+        """Finish what node n may leave open before it does anything else: it ignores a received
+        message, and drops changes that were not appended.
+        """
         if self.run.peek("handling", n) is not None:
             self.take("drop", n)
         if self.phases[n].batch:
             self.drop_batch(n)
 
     def drop_batch(self, n: Node) -> None:
-        """Drop the changes in a batch. The leader refuses them because they would make the uncommitted part of its log too large."""
+        """Drop the changes in a batch.
+
+        The leader refuses them because they would make the uncommitted part of its log too large.
+        """
         batch = self.phases[n].batch
         if any(item is None for item in batch):
             raise TraceMismatch(
                 "acknowledge",
                 "queued",
-                f"{self.cluster.name(n)} must first append and acknowledge the proposals that it accepted",
+                f"{self.cluster.name(n)} must first append and acknowledge the proposals that "
+                "it accepted",
             )
         for _ in batch:
             self.take("refuse_change", n)
@@ -194,7 +212,10 @@ class Replay:
                 raise field_mismatch(event, action, name, wanted, seen)
 
     def made(self, event: Event, mark: int, action: str) -> None:
-        """Compare the line's message with the one that the steps since `mark` have created. Keep it for its receiver."""
+        """Compare the line's message with the one that the steps since `mark` have created.
+
+        Keep it for its receiver.
+        """
         # An equal message may already be waiting in the queue.
         message, seen = (
             [member for name, _, member in self.run.put(mark) if name == "queued"][-1],

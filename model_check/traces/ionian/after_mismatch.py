@@ -1,7 +1,8 @@
-"""Takes an invalid line as given, so that the check can go on behind it: `trace validate --continue`.
+"""Takes an invalid line as given, so that the check can go on behind it:
+`trace validate --continue`.
 
-The spec's node gets the state that the line shows, and the network gets the message. Then only what is wrong in itself is reported later,
-not what follows from this line.
+The spec's node gets the state that the line shows, and the network gets the message. Then only what
+is wrong in itself is reported later, not what follows from this line.
 """
 
 from __future__ import annotations
@@ -98,7 +99,10 @@ def _log_with(steps: Steps, line: Line, shown: Shown) -> Sequence[Entry]:
 
 
 def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequence[Entry]:
-    """A log made longer with entries that nobody knows. It stays as it is if the line shows an absurd index."""
+    """A log made longer with entries that nobody knows.
+
+    It stays as it is if the line shows an absurd index.
+    """
     return (
         log
         if last > len(log) + MOST_ENTRIES
@@ -107,7 +111,10 @@ def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequen
 
 
 def _ends_with(log: Sequence[Entry], last: int, term: int) -> bool:
-    """Whether a log has an entry of this term at this index. Index 0 stands before the first entry."""
+    """Whether a log has an entry of this term at this index.
+
+    Index 0 stands before the first entry.
+    """
     return last <= len(log) and (log[last - 1].term == term if last else True)
 
 

@@ -51,7 +51,10 @@ class Past:
         self._first_logs[line.node, state.term] = state
         other = self._leaders.setdefault(state.term, line.node)
         if other != line.node:
-            why = f"{name(line.node)} must not lead term {state.term}: {name(other)} has led that term"
+            why = (
+                f"{name(line.node)} must not lead term {state.term}: "
+                f"{name(other)} has led that term"
+            )
             raise TraceMismatch("init", "election_safety", why, rule=ONE_LEADER)
         elected = state._replace(last_log_index=state.last_log_index - len(line.entries))
         for node in self._at_start:
@@ -71,7 +74,10 @@ class Past:
     def _check_commits(self, node: int, other: int) -> None:
         own, theirs, name = self.given[node], self.given[other], self.steps.name
         if own.committed <= theirs.committed and theirs.state.last_log_term < own.committed_term:
-            why = f"{name(node)} and {name(other)} have committed different entries at index {own.committed}"
+            why = (
+                f"{name(node)} and {name(other)} have committed different entries at index "
+                f"{own.committed}"
+            )
             raise TraceMismatch("init", "state_machine_safety", why, rule=ONE_COMMITTED_ENTRY)
 
     def _states(self) -> list[Shown]:
@@ -80,7 +86,10 @@ class Past:
     # --- Messages
 
     def has_made(self, m: Message) -> bool:
-        """Whether a message may be from before its sender's first line. If so, that binds later ones."""
+        """Whether a message may be from before its sender's first line.
+
+        If so, that binds later ones.
+        """
         disk = self.given.get(m.source)
         if disk is None or not (disk.may_have_sent(m) or self._is_outdated(disk, m)):
             return False
@@ -98,7 +107,9 @@ class Past:
         return True
 
     def _is_outdated(self, disk: GivenDisk, m: Message) -> bool:
-        """Whether the sender's log may have changed since, and the receiver must ignore the message."""
+        """Whether the sender's log may have changed since, and the receiver must ignore the
+        message.
+        """
         own = disk.state
         has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (
             own.term,

@@ -1,8 +1,10 @@
-"""Checks a trace in Ionian's own format against `spec/any_raft.py`: the order of lines, pending writes, and sent messages.
+"""Checks a trace in Ionian's own format against `spec/any_raft.py`: the order of lines, pending
+writes, and sent messages.
 
-A line takes effect when its state is on the node's disk. That is at once, or, if the trace logs writes, with the `written` that covers
-the line. A leader's lines take effect with the `write`, or with an AppendEntries before it, because its AppendEntries may leave while it
-writes (Ongaro's dissertation, section 10.2.1).
+A line takes effect when its state is on the node's disk. That is at once, or, if the trace logs
+writes, with the `written` that covers the line. A leader's lines take effect with the `write`, or
+with an AppendEntries before it, because its AppendEntries may leave while it writes (Ongaro's
+dissertation, section 10.2.1).
 """
 
 from __future__ import annotations
@@ -62,9 +64,13 @@ class TraceChecker:
         self.past = Past(self.steps, given)
         self.pending = [PendingLines() for _ in header.nodes]
         self._heard: set[tuple[str, int, int, int]] = set()
-        """Received messages as (kind, receiver, sender, term). Each is stored a second time with term 0, for "any term"."""
+        """Received messages as (kind, receiver, sender, term). Each is stored a second time with
+        term 0, for "any term".
+        """
         self.unlogged: list[list[Message]] = [[] for _ in header.nodes]
-        """The messages sent to each node. The node may have handled one and crashed before it wrote a line."""
+        """The messages sent to each node. The node may have handled one and crashed before it wrote
+        a line.
+        """
         self._sent_at: dict[Message, int] = {}
         """The number of the line that first sent each message."""
         self._valid: int | None = None
@@ -116,7 +122,10 @@ class TraceChecker:
         self._valid = line.position - 1 if self._valid is None else self._valid
 
     def _fails(self, line: Line, mismatch: TraceMismatch, message_only: bool = False) -> None:
-        """Note an invalid line. If the check goes on, take the line as given; else raise the mismatch."""
+        """Note an invalid line.
+
+        If the check goes on, take the line as given; else raise the mismatch.
+        """
         if self.goes_on or not self.invalid_lines:
             self._note(mismatch)
         if not self.goes_on:
@@ -149,7 +158,10 @@ class TraceChecker:
             pending.begin_write()
         elif line.event == "written":
             if not pending.writing:
-                why = f"{self.steps.name(line.node)} has no write under way: a `write` must come before this `written`"
+                why = (
+                    f"{self.steps.name(line.node)} has no write under way: "
+                    "a `write` must come before this `written`"
+                )
                 raise TraceMismatch("written", "a write is under way", why)
             self._explain_all(pending.writing.popleft())
         elif line.event == "send":
@@ -182,7 +194,8 @@ class TraceChecker:
     def _explain_leader(self, pending: PendingLines) -> None:
         """Explain a leader's pending lines before they are written.
 
-        This is sound: the leader's term and vote were on its disk before it asked for votes, and so was the log with which it won.
+        This is sound: the leader's term and vote were on its disk before it asked for votes, and so
+        was the log with which it won.
         """
         if pending:
             self._explain_all(pending.take_leading())
@@ -225,7 +238,10 @@ class TraceChecker:
         self.steps.remember(line.node, shown)
 
     def _try_lost(self, lost: list[Line]) -> tuple[int, int]:
-        """Check the lines that a crash undoes. Returns index and term of the last entry whose commit needed the node's own copy."""
+        """Check the lines that a crash undoes.
+
+        Returns index and term of the last entry whose commit needed the node's own copy.
+        """
         counted = 0, 0
         with self.steps.undone():
             for line in lost:
@@ -236,11 +252,16 @@ class TraceChecker:
         return counted
 
     def _check_kept(self, line: Line, lost: list[Line], counted: tuple[int, int]) -> None:
-        """A crash undoes lines, but neither a commit nor an election: what the node counted for them must be on its disk."""
+        """A crash undoes lines, but neither a commit nor an election: what the node counted for
+        them must be on its disk.
+        """
         shown, name = line.shown, self.steps.name(line.node)
         index, term = counted
         if index and (shown.last_log_term, shown.last_log_index) < (term, index):
-            why = f"{name} comes up without entry {index} of term {term}, but it counted itself when it committed that entry"
+            why = (
+                f"{name} comes up without entry {index} of term {term}, but it counted itself when "
+                "it committed that entry"
+            )
             raise TraceMismatch(
                 "lose_unwritten",
                 "self.counted[n] <= last",
@@ -260,7 +281,10 @@ class TraceChecker:
         if voters and not any(
             quorum <= voters for quorum in self.steps.quorums(self.steps.nodes[line.node])
         ):
-            why = f"{name} comes up without its vote of term {shown.term}, but it counted that vote when it became leader"
+            why = (
+                f"{name} comes up without its vote of term {shown.term}, but it counted that vote "
+                "when it became leader"
+            )
             raise TraceMismatch(
                 "restart",
                 f"voted_for == {name}",
@@ -278,7 +302,10 @@ class TraceChecker:
                 deliver(self.steps, m)
                 return
             if not self.pending[m.source].started:
-                why = f"no matching send: {self.steps.name(m.source)} has no line before this one. Join the files of all nodes with `ionian trace merge`"
+                why = (
+                    f"no matching send: {self.steps.name(m.source)} has no line before this one. "
+                    "Join the files of all nodes with `ionian trace merge`"
+                )
                 raise TraceMismatch(HANDLERS[m.kind], "message in sent", why)
             raise never_sent(self.steps, m, self._sent_at)
 
@@ -321,7 +348,9 @@ class TraceChecker:
         self._sent_at.setdefault(m, line.number)
 
     def _append_entries(self, m: Message, said: AppendEntries) -> None:
-        """Check an AppendEntries: the leader can create it now, or could do so earlier in its term."""
+        """Check an AppendEntries: the leader can create it now, or could do so earlier in
+        its term.
+        """
         n, run = self.steps.nodes[m.source], self.steps.run
         mark = run.mark()
         if run.take(
@@ -335,14 +364,20 @@ class TraceChecker:
         run.add("append_requests", said)
 
     def _leadership(self, m: Message) -> Leadership:
-        """What the sender had as leader of the message's term. Raises TraceMismatch if it has not led that term since its last start."""
+        """What the sender had as leader of the message's term.
+
+        Raises TraceMismatch if it has not led that term since its last start.
+        """
         found = self.steps.led[m.source].get(m.term)
         if found is None:
             raise never_led(self.steps, m)
         return found
 
     def _send_snapshot(self, m: Message) -> AppendEntries:
-        """Check a snapshot. In the spec, a snapshot is an AppendEntries with all entries up to a committed index."""
+        """Check a snapshot.
+
+        In the spec, a snapshot is an AppendEntries with all entries up to a committed index.
+        """
         n, run = self.steps.nodes[m.source], self.steps.run
         last_index, last_term = m.said
         now = self.steps.state_of(n)
@@ -369,7 +404,11 @@ class TraceChecker:
         return said
 
     def _check_term(self, line: Line, m: Message) -> None:
-        """Check a refusal. It promises nothing, so it may leave before the write. But some node must have written the term that it names."""
+        """Check a refusal.
+
+        It promises nothing, so it may leave before the write. But some node must have written the
+        term that it names.
+        """
         steps, name = self.steps, self.steps.name(m.source)
         pending = self.pending[line.node].lines
         own = (
@@ -378,7 +417,10 @@ class TraceChecker:
             else steps.run.peek("current_term", steps.nodes[m.source])
         )
         if m.term > own:
-            why = f"{name} must not send this {m.kind} of term {m.term}: it has reached only term {own}"
+            why = (
+                f"{name} must not send this {m.kind} of term {m.term}: "
+                f"it has reached only term {own}"
+            )
             raise TraceMismatch(MAKERS[m.kind][0], f"message.term <= {own}", why, rule=TERM_RISES)
         if all(m.term > steps.run.peek("current_term", n) for n in steps.nodes):
             early = self._too_early(line, m, MAKERS[m.kind][0], f"message.term <= {own}")
@@ -388,18 +430,26 @@ class TraceChecker:
             raise early
 
     def _check_reply(self, m: Message) -> None:
-        """Raise TraceMismatch if a node replies without a request. Most replies in the spec have no receiver, so the spec cannot check this."""
+        """Raise TraceMismatch if a node replies without a request.
+
+        Most replies in the spec have no receiver, so the spec cannot check this.
+        """
         # A promise goes to the leader of its term, a mere term to the sender of any request.
         term = 0 if self.steps.spoken(m) is None else m.term
         kinds = APPENDS if m.kind == "append_reply" else ("request_vote",)
         if not any((kind, m.source, m.target, term) in self._heard for kind in kinds):
             of_term = f" of term {term}" if term else ""
             source, target = self.steps.name(m.source), self.steps.name(m.target)
-            why = f"{source} must not send {m.kind} to {target}: it has received no {' or '.join(kinds)}{of_term} from {target}"
+            why = (
+                f"{source} must not send {m.kind} to {target}: "
+                f"it has received no {' or '.join(kinds)}{of_term} from {target}"
+            )
             raise TraceMismatch(MAKERS[m.kind][0], "message.to has asked", why, rule=REPLIES)
 
     def _check_made(self, line: Line, m: Message, said: Any) -> None:
-        """Raise TraceMismatch if the spec's node has not created this message, nor one that says more."""
+        """Raise TraceMismatch if the spec's node has not created this message, nor one that says
+        more.
+        """
         action, variable, _ = MAKERS[m.kind]
         run, n = self.steps.run, self.steps.nodes[m.source]
         if said in run.peek(variable):
@@ -418,7 +468,9 @@ class TraceChecker:
         )
 
     def _changed_nothing(self, line: Line, m: Message, said: AppendReply) -> bool:
-        """Whether a reply acknowledges only what was on the disk before the lines that wait for a write."""
+        """Whether a reply acknowledges only what was on the disk before the lines that wait for a
+        write.
+        """
         n, run = self.steps.nodes[m.source], self.steps.run
         before = self.steps.state_of(n)
         for asked in (w.message for w in reversed(self.pending[line.node].lines)):
@@ -437,10 +489,15 @@ class TraceChecker:
     def _too_early(
         self, line: Line, m: Message, action: str, conjunct: str
     ) -> TraceMismatch | None:
-        """The mismatch for a message that leaves before its contents are on the sender's disk; None if the sender has no pending lines."""
+        """The mismatch for a message that leaves before its contents are on the sender's disk; None
+        if the sender has no pending lines.
+        """
         pending, name = self.pending[line.node], self.steps.name(line.node)
         waiting = pending.lines
         if not waiting:
             return None
-        why = f"{name} must not send this {m.kind} to {self.steps.name(m.target)} yet: {name}'s lines from {waiting[0].number} on are not on its disk"
+        why = (
+            f"{name} must not send this {m.kind} to {self.steps.name(m.target)} yet: "
+            f"{name}'s lines from {waiting[0].number} on are not on its disk"
+        )
         return TraceMismatch(action, conjunct, why, rule=NAMED["promises wait for the disk"])

@@ -1,8 +1,9 @@
 """What the disks held before the trace began: a bootstrapped configuration, or months of work.
 
-The first `start` of a node shows its last entry, and nothing of the others. The trace is read once in advance, for what its messages say of them.
-An entry's index and term identify it, and all entries before it (Raft, section 5.3, Log Matching). So one message about an entry speaks for
-every log that has the entry. What no message speaks of can be anything: nothing is ever compared with it.
+The first `start` of a node shows its last entry, and nothing of the others. The trace is read once
+in advance, for what its messages say of them. An entry's index and term identify it, and all
+entries before it (Raft, section 5.3, Log Matching). So one message about an entry speaks for every
+log that has the entry. What no message speaks of can be anything: nothing is ever compared with it.
 """
 
 from __future__ import annotations
@@ -35,7 +36,9 @@ class GivenDisk(NamedTuple):
         return self.state.last_log_term if self.committed == self.state.last_log_index else 0
 
     def may_have_sent(self, m: Message) -> bool:
-        """Whether the node may have sent a message before the trace began: nothing on its disk contradicts it."""
+        """Whether the node may have sent a message before the trace began: nothing on its disk
+        contradicts it.
+        """
         state = self.state
         role = state.role if m.term == state.term else None
         match m.kind, m.said:
@@ -73,7 +76,10 @@ def common_length(log: Sequence[object], other: Sequence[object]) -> int:
 
 
 def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
-    """The disks that are not empty when the trace begins. If all are empty, this reads no further than the first `start` of each node."""
+    """The disks that are not empty when the trace begins.
+
+    If all are empty, this reads no further than the first `start` of each node.
+    """
     first: dict[int, Shown] = {}
     claims = _Claims()
     for line in lines:
@@ -109,7 +115,9 @@ def _holds_something(shown: Shown) -> bool:
 
 
 def impossible(shown: Shown) -> tuple[str, str] | None:
-    """The condition that no disk breaks, and how this one does; None if a node can start with this state."""
+    """The condition that no disk breaks, and how this one does; None if a node can start with this
+    state.
+    """
     last, last_term = shown.last_log_index, shown.last_log_term
     if shown.role != "follower" and shown.voted_for is None:
         return "role == follower", f"role {shown.role}; it must start as follower"

@@ -1,4 +1,5 @@
-"""Decodes Ionian's own trace format: a header and one event a line, or an error with the line and the field.
+"""Decodes Ionian's own trace format: a header and one event a line, or an error with the line and
+the field.
 
 `docs/traces.md` describes the format.
 """
@@ -17,7 +18,9 @@ NAME, VERSION = "ionian", 1
 MOST_NODES = 15
 """The spec enumerates majorities, and their number doubles with each node."""
 MOST_JOINT_VOTERS = 9
-"""The same for a joint configuration, where each majority of the one side goes with each of the other."""
+"""The same for a joint configuration, where each majority of the one side goes with each of the
+other.
+"""
 LONGEST_NAME = 300
 """Room for any host name, with a scheme and a port."""
 LIMIT = 1 << 40
@@ -48,7 +51,10 @@ NodeName: TypeAlias = str | int
 
 
 class Configuration(NamedTuple):
-    """An entry that says who votes. If there are old voters, it is a joint configuration: both groups decide."""
+    """An entry that says who votes.
+
+    If there are old voters, it is a joint configuration: both groups decide.
+    """
 
     voters: tuple[NodeName, ...]
     old_voters: tuple[NodeName, ...] = ()
@@ -64,9 +70,11 @@ class Header:
 
     Attributes:
         nodes: The nodes' names in the trace. Decoded lines refer to a node by its position here.
-        writes_logged: Whether lines say when a node's state is on its disk. If not, the state is there when its line is logged.
+        writes_logged: Whether lines say when a node's state is on its disk. If not, the state is
+            there when its line is logged.
         voters: Who votes when the trace begins; empty for all nodes.
-        commit_quorum: How many voters must hold an entry before a leader commits it; None for a majority.
+        commit_quorum: How many voters must hold an entry before a leader commits it; None for a
+            majority.
         own_vote_later: Whether a candidate may ask for votes before it has voted for itself.
         partial_appends: Whether a follower may store only the first entries of an AppendEntries.
     """
@@ -207,7 +215,10 @@ class Decoder:
         if entries:
             self._check_voters(line, entries, "")
         if entries and event == "start" and self.header.writes_logged:
-            why = 'is not allowed in a `start` when the header says "writes": "logged"; list new entries in the line that appends them'
+            why = (
+                'is not allowed in a `start` when the header says "writes": "logged"; '
+                "list new entries in the line that appends them"
+            )
             raise BadLine(line, "entries", why)
         return Line(line, position, event, node, state, message, entries)
 
@@ -279,13 +290,15 @@ class Decoder:
                     raise BadLine(
                         line,
                         f"{where}entries",
-                        'changes the members, which needs majorities; remove "commit_quorum" from the header',
+                        "changes the members, which needs majorities; "
+                        'remove "commit_quorum" from the header',
                     )
                 if command.old_voters and len(max(command, key=len)) > MOST_JOINT_VOTERS:
                     raise BadLine(
                         line,
                         f"{where}entries",
-                        f"has a joint configuration with more than {MOST_JOINT_VOTERS} voters on a side",
+                        f"has a joint configuration with more than {MOST_JOINT_VOTERS} "
+                        "voters on a side",
                     )
                 for name, group in command._asdict().items():
                     if group or name == "voters":
@@ -324,7 +337,8 @@ def _known(line: int, found: Mapping[str, Any], fields: frozenset[str], where: s
         nearest = did_you_mean(name, fields)
         raise BadLine(
             line,
-            f"unknown field {quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}",
+            "unknown field "
+            f"{quoted(where + name)}{nearest or f'; put your own data into `{NOTE}`'}",
         )
 
 
@@ -337,7 +351,8 @@ def _count(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
         raise BadLine(
             line,
             where + name,
-            "must be 0 or more; got -1. The first entry has index 1, and an empty log has last_log_index 0",
+            "must be 0 or more; got -1. The first entry has index 1, and an empty log has "
+            "last_log_index 0",
         )
     value = number(line, found, name, where)
     if value >= LIMIT:
@@ -388,7 +403,9 @@ MESSAGES: Final[dict[str, dict[str, _Read]]] = {
     "append_reply": {"success": _flag, "match_index": _count},
     "install_snapshot": {"last_included_index": _count, "last_included_term": _count},
 }
-"""The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their decoders."""
+"""The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their
+decoders.
+"""
 
 _KINDS: Final = tuple(MESSAGES)
 MESSAGE_FIELDS: Final = {

@@ -94,7 +94,10 @@ class LoggedTrace:
         self._names = {as_integer(name): name for name in self.header.nodes}
 
     def add_nodes_of(self, file: InputFile) -> None:
-        """Widen the header for the files that continue this one. A node cannot know who joins later."""
+        """Widen the header for the files that continue this one.
+
+        A node cannot know who joins later.
+        """
         number, found = next(RECORDS.of_file(file), (1, {}))
         if "event" in found or not _is_header(found):
             return

@@ -1,10 +1,12 @@
 """Changes of members: who votes, as each node knows it from its log.
 
-The rules stand in `spec/members.py`. This module translates configurations for the spec, and has the sentences for broken rules.
+The rules stand in `spec/members.py`. This module translates configurations for the spec, and has
+the sentences for broken rules.
 
-Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016). An election then needs
-enough nodes to share one with every commit, and still a majority: a term must have only one leader. The spec gets these as its quorum system.
-Its proof does not cover them.
+Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman,
+"Flexible Paxos", 2016). An election then needs enough nodes to share one with every commit, and
+still a majority: a term must have only one leader. The spec gets these as its quorum system. Its
+proof does not cover them.
 """
 
 from __future__ import annotations
@@ -49,7 +51,10 @@ class Members:
     def take_as_given(
         self, run: Run, entries: Iterable[Entry], term: int = 0, before: int = 0
     ) -> None:
-        """Give the spec the configurations of entries that no step has appended. They follow entry `before`, of `term`."""
+        """Give the spec the configurations of entries that no step has appended.
+
+        They follow entry `before`, of `term`.
+        """
         if not self._found:
             return
         present = run.peek("configuration", Term(term), Index(before))
@@ -59,7 +64,10 @@ class Members:
             run.assign("configuration", (entry.term, Index(index)), present)
 
     def latest(self, log: Sequence[Entry], last: int) -> tuple[int, Configuration]:
-        """The latest configuration in a log up to an index, and where it stands. Index 0 is the beginning."""
+        """The latest configuration in a log up to an index, and where it stands.
+
+        Index 0 is the beginning.
+        """
         index = max(
             (index for index, term in self._found if index <= last and log[index - 1].term == term),
             default=0,
@@ -67,7 +75,9 @@ class Members:
         return index, self._found[index, log[index - 1].term] if index else self.first
 
     def quorums(self, configuration: Configuration, commits: bool) -> tuple[frozenset[int], ...]:
-        """The quorums of a configuration for a commit or else for an election, by the nodes' positions in the header."""
+        """The quorums of a configuration for a commit or else for an election, by the nodes'
+        positions in the header.
+        """
         voters, old_voters = (tuple(self.place[name] for name in group) for group in configuration)
         if self.commit_quorum is None:
             return _quorums(voters, old_voters)
@@ -86,7 +96,9 @@ def _of_size(voters: tuple[int, ...], size: int) -> tuple[frozenset[int], ...]:
 
 @functools.lru_cache(maxsize=64)
 def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[frozenset[int], ...]:
-    """The majorities of the voters, in a joint configuration each together with a majority of the old voters."""
+    """The majorities of the voters, in a joint configuration each together with a majority of the
+    old voters.
+    """
     new, old = (_of_size(group, len(group) // 2 + 1) for group in (voters, old_voters))
     return tuple(a | b for a, b in product(new, old)) if old_voters else new
 
@@ -94,11 +106,14 @@ def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[froz
 def forbidden_change(
     rule: str, name: str, index: int, old: Configuration, new: Configuration
 ) -> Reason:
-    """The sentence for a rule of the spec that forbids leader `name` to go from `old`, at `index`, to `new`."""
+    """The sentence for a rule of the spec that forbids leader `name` to go from `old`, at `index`,
+    to `new`.
+    """
     voters = listed(map(str, old.voters))
     if rule == "one change at a time":
         return Reason(
-            f"{name} must not append another change of members yet: the one at entry {index} is not committed",
+            f"{name} must not append another change of members yet: "
+            f"the one at entry {index} is not committed",
             CHANGE_AFTER_COMMIT,
         )
     if rule == "commit before a change":
@@ -114,7 +129,8 @@ def forbidden_change(
         )
     if old.old_voters:
         return Reason(
-            f"{name} must first end the joint configuration: the next one must have the voters {voters}",
+            f"{name} must first end the joint configuration: "
+            f"the next one must have the voters {voters}",
             JOINT_CHANGE,
         )
     return Reason(

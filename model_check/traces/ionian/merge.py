@@ -1,10 +1,12 @@
 """Merges the files of several nodes into one trace: `trace merge`.
 
-No clock is needed. The lines of a file keep their order, and a message is received after it was sent. No node can tell in which order the other
-lines happened, so every such order is a run of the cluster.
+No clock is needed. The lines of a file keep their order, and a message is received after it was
+sent. No node can tell in which order the other lines happened, so every such order is a run of the
+cluster.
 
-Some lines show what no earlier line of their node explains: a term from a message that is not part of the trace, or what a crash has left of a write.
-Such a line waits as long as another file can go on.
+Some lines show what no earlier line of their node explains: a term from a message that is not part
+of the trace, or what a crash has left of a write. Such a line waits as long as another file can go
+on.
 """
 
 from __future__ import annotations
@@ -34,7 +36,10 @@ class _Log:
         """The state in each node's last line that was taken."""
 
     def lines(self, *files: InputFile) -> Iterator[tuple[Line, Fields]]:
-        """The events of some files, each with its fields. A line without a note gets its place as one."""
+        """The events of some files, each with its fields.
+
+        A line without a note gets its place as one.
+        """
         for file in files:
             with at_its_place(file.path):
                 for line, fields in LoggedTrace(file, self.first).with_fields():
@@ -53,7 +58,9 @@ class _Log:
         self.taken += 1
 
     def explains(self, line: Line) -> bool:
-        """Whether the node's earlier lines, and the message in this one, lead to what the line shows."""
+        """Whether the node's earlier lines, and the message in this one, lead to what the line
+        shows.
+        """
         before, shown = self._last.get(line.node), line.state
         if before is None or shown is None or line.event == "receive":
             return True
@@ -69,10 +76,13 @@ class _Log:
 def merge(
     paths: Sequence[Path], was_read: Callable[[InputFile], object] = lambda _: None
 ) -> Iterator[str]:
-    """The lines of one trace. Files with the same node are read one after the other, in the order given.
+    """The lines of one trace.
+
+    Files with the same node are read one after the other, in the order given.
 
     `was_read` gets each file, which then knows what was left out of it.
-    Raises InputError if a file cannot be read, or if its header differs from that of the first file.
+    Raises InputError if a file cannot be read, or if its header differs from that of the first
+    file.
     """
     with ExitStack() as stack:
         files = []
@@ -95,7 +105,9 @@ def _in_order(logs: list[_Log], sent_later: set[Message]) -> Iterator[Fields]:
     sent: set[Message] = set()
 
     def waits(line: Line, log: _Log) -> tuple[int, float]:
-        """How strong the reason is to take other lines first, and then the share of the log that was taken."""
+        """How strong the reason is to take other lines first, and then the share of the log that
+        was taken.
+        """
         is_early = (
             line.event == "receive" and line.message in sent_later and line.message not in sent
         )

@@ -33,7 +33,9 @@ MAKERS = {
     "append_reply": ("handle_append_entries", "append_replies", "follower"),
     "install_snapshot": ("send_snapshot", "append_requests", "leader"),
 }
-"""For each kind of message: the step of the spec that creates it, the variable that holds it, and its field for the sender."""
+"""For each kind of message: the step of the spec that creates it, the variable that holds it, and
+its field for the sender.
+"""
 _RULES = {
     "request_vote": STATES_ITS_LOG,
     "vote_reply": NAMED["vote once per term"],
@@ -45,7 +47,8 @@ _RULES = {
 
 
 def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> TraceMismatch:
-    """The mismatch for a received message that no line has sent, with the most similar message that was sent.
+    """The mismatch for a received message that no line has sent, with the most similar message that
+    was sent.
 
     Args:
         steps: The run of the spec.
@@ -57,7 +60,10 @@ def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> Trac
         for other in sent_at
         if (other.kind, other.source, other.target) == (m.kind, m.source, m.target)
     }
-    why = f"no matching send: {steps.name(m.source)} never sent this {m.kind} to {steps.name(m.target)} before line {steps.line.number}"
+    why = (
+        f"no matching send: {steps.name(m.source)} never sent this {m.kind} to "
+        f"{steps.name(m.target)} before line {steps.line.number}"
+    )
     if not alike:
         return TraceMismatch(HANDLERS[m.kind], "message in sent", why)
     nearest = alike[_nearest((m.term, *m.said), alike)]
@@ -70,7 +76,9 @@ def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> Trac
 
 
 def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
-    """The mismatch for a message that its sender has no reason to send, or has a reason to send with other values."""
+    """The mismatch for a message that its sender has no reason to send, or has a reason to send
+    with other values.
+    """
     action, variable, sender = MAKERS[m.kind]
     conjunct, seen = f"message in self.{variable}", fields_of(steps, said)
     own = [
@@ -92,11 +100,18 @@ def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
         )
     source, target = steps.name(m.source), steps.name(m.target)
     why = {
-        "request_vote": f"{source} must not send request_vote to {target}: it has not been a candidate in term {m.term}",
-        "vote_reply": f"{source} must not grant its vote to {target}: it has not voted for {target} in term {m.term}",
+        "request_vote": (
+            f"{source} must not send request_vote to {target}: "
+            f"it has not been a candidate in term {m.term}"
+        ),
+        "vote_reply": (
+            f"{source} must not grant its vote to {target}: "
+            f"it has not voted for {target} in term {m.term}"
+        ),
     }.get(
         m.kind,
-        f"{source} must not send this {m.kind} to {target}: it has handled no append_entries that leads to this reply",
+        f"{source} must not send this {m.kind} to {target}: it has handled no append_entries that "
+        "leads to this reply",
     )
     return TraceMismatch(
         action, conjunct, why, rule=CANDIDATE_ASKS if m.kind == "request_vote" else _RULES[m.kind]
@@ -104,18 +119,26 @@ def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
 
 
 def never_led(steps: Steps, m: Message) -> TraceMismatch:
-    """The mismatch for a leader's message from a node that has not led the message's term since its last start."""
+    """The mismatch for a leader's message from a node that has not led the message's term since its
+    last start.
+    """
     n, action = steps.nodes[m.source], MAKERS[m.kind][0]
     term, name = steps.run.peek("current_term", n), steps.name(m.source)
     if steps.run.peek("role", n) is not Role.LEADER and m.term == term:
         return steps.mismatch(action, n, steps.nodes[m.target], Index(0))
-    why = f"{name} must not send this {m.kind} of term {m.term}: it has not led that term since its last start"
+    why = (
+        f"{name} must not send this {m.kind} of term {m.term}: "
+        "it has not led that term since its last start"
+    )
     return TraceMismatch(action, f"message.term == {term}", why, rule=LEADER_SENDS)
 
 
 def beyond_commit_index(steps: Steps, m: Message, commit_index: int) -> TraceMismatch:
     """The mismatch for a snapshot with entries that its sender did not know to be committed."""
-    why = f"{steps.name(m.source)} must not send a snapshot up to entry {m.said[0]}: its commit_index is {commit_index}"
+    why = (
+        f"{steps.name(m.source)} must not send a snapshot up to entry {m.said[0]}: "
+        f"its commit_index is {commit_index}"
+    )
     if steps.last_shown[m.source].snapshot_index is None:
         why += ", and its lines show no snapshot_index"
     return TraceMismatch(
@@ -126,7 +149,9 @@ def beyond_commit_index(steps: Steps, m: Message, commit_index: int) -> TraceMis
 def never_in_log(
     steps: Steps, m: Message, said: AppendEntries, leadership: Leadership
 ) -> TraceMismatch:
-    """The mismatch for an AppendEntries that its sender could not create at any moment of its term."""
+    """The mismatch for an AppendEntries that its sender could not create at any moment of
+    its term.
+    """
     name, prev, last = steps.name(m.source), int(said.prev_log_index), int(said.entries.last)
     led, now = leadership.log, steps.run.peek("log", steps.nodes[m.source])
     if (torn := _torn(steps, m, said, led, now)) is not None:
@@ -143,7 +168,10 @@ def never_in_log(
         leadership.commit_index < said.leader_commit <= steps.last_shown[m.source].commit_index
         and steps.last_shown[m.source].term > m.term
     ):
-        why = f"{name} must not send leader_commit {said.leader_commit} in term {m.term}: its commit_index was {leadership.commit_index} when it stepped down"
+        why = (
+            f"{name} must not send leader_commit {said.leader_commit} in term {m.term}: "
+            f"its commit_index was {leadership.commit_index} when it stepped down"
+        )
         return TraceMismatch(
             "append_entries",
             f"message.leader_commit <= {leadership.commit_index}",
@@ -167,7 +195,9 @@ def never_in_log(
 def _torn(
     steps: Steps, m: Message, said: AppendEntries, led: Sequence[Entry], now: Sequence[Entry]
 ) -> TraceMismatch | None:
-    """The mismatch if the sender's log changed while a thread read the entries: the last ones are of another term's log."""
+    """The mismatch if the sender's log changed while a thread read the entries: the last ones are
+    of another term's log.
+    """
     prev, carried = int(said.prev_log_index), said.entries.entries
     good = next(
         (i for i, entry in enumerate(carried) if led[prev + i : prev + i + 1] != [entry]),
@@ -183,8 +213,14 @@ def _torn(
         return None
     whole = f"has {entries(first, last)} from {name}'s log of term {term}"
     if good:
-        whole = f"has {entries(prev + 1, first - 1)} from {name}'s log of term {m.term}, and {entries(first, last)} from its log of term {term}"
-    why = f"{name}'s append_entries of term {m.term} to {steps.name(m.target)} {whole}. Its log never had them together"
+        whole = (
+            f"has {entries(prev + 1, first - 1)} from {name}'s log of term {m.term}, "
+            f"and {entries(first, last)} from its log of term {term}"
+        )
+    why = (
+        f"{name}'s append_entries of term {m.term} to {steps.name(m.target)} {whole}. "
+        "Its log never had them together"
+    )
     return TraceMismatch(
         "append_entries", f"entries[{good}] in self.log[n]", why, rule=ENTRIES_FROM_LOG
     )
@@ -193,7 +229,9 @@ def _torn(
 def _replaced(
     steps: Steps, m: Message, said: AppendEntries, log: Sequence[Entry]
 ) -> TraceMismatch | None:
-    """The mismatch if another leader's message has replaced an entry that the sender still sends."""
+    """The mismatch if another leader's message has replaced an entry that the sender
+    still sends.
+    """
     different = next((i for i in said.entries.indices() if said.entries[i] != log[i - 1]), None)
     if different is None:
         return None
@@ -215,7 +253,10 @@ def _replaced(
         return None
     sent = next(other for other, known in steps.sent.items() if known == request)
     old, new = (_entry_text(steps.shown_entry(entry)) for entry in (said.entries[different], right))
-    why = f"{steps.name(m.source)} must not send {old} as entry {different}: {steps.name(sent.source)}'s {sent.kind} has replaced it with {new}"
+    why = (
+        f"{steps.name(m.source)} must not send {old} as entry {different}: "
+        f"{steps.name(sent.source)}'s {sent.kind} has replaced it with {new}"
+    )
     rule = SNAPSHOT_REPLACES if sent.kind == "install_snapshot" else NAMED["truncate on conflict"]
     return TraceMismatch(
         "append_entries",

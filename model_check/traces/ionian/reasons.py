@@ -1,4 +1,6 @@
-"""Says why a line in Ionian's format is invalid, in Raft's terms: a forbidden step, or a wrong state."""
+"""Says why a line in Ionian's format is invalid, in Raft's terms: a forbidden step, or a wrong
+state.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +71,8 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
     last, commit, log = arguments[-1], run.peek("commit_index", n), run.peek("log", n)
     if action in _LEADERS_DEEDS and role != "leader":
         return Reason(
-            f"{name} must not {_LEADERS_DEEDS[action]}: it is a {role} in term {term}, not the leader",
+            f"{name} must not {_LEADERS_DEEDS[action]}: it is a {role} in term {term}, "
+            "not the leader",
             raft_rules.LEADER_SENDS,
         )
     match action:
@@ -104,7 +107,8 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
             )
         case "advance_commit" if rule:
             return Reason(
-                f"{name} must not commit entry {last} yet: the entry is of term {log[last - 1].term}, and {name} leads term {term}",
+                f"{name} must not commit entry {last} yet: "
+                f"the entry is of term {log[last - 1].term}, and {name} leads term {term}",
                 NAMED[rule],
             )
         case "compact" if last > commit:
@@ -117,11 +121,15 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
         case "lose_unwritten" if rule:
             counted = run.peek("counted", n)
             return Reason(
-                f"{name} comes up without {entries(last + 1, len(log))}, but it counted itself when it committed entry {counted}",
+                f"{name} comes up without {entries(last + 1, len(log))}, but it counted itself "
+                f"when it committed entry {counted}",
                 NAMED[rule],
             )
         case "handle_append_entries" if role == "leader":
-            why = f"{name} must not receive append_entries of term {term} from {steps.name(last.leader.number)}: {name} itself leads that term"
+            why = (
+                f"{name} must not receive append_entries of term {term} from "
+                f"{steps.name(last.leader.number)}: {name} itself leads that term"
+            )
             return Reason(why, raft_rules.ONE_LEADER)
     return None
 
@@ -156,7 +164,8 @@ def _unknown_term(steps: Steps, name: str, own: int) -> Reason:
     latest = max(steps.run.peek("current_term", n) for n in steps.nodes)
     known = f", and the latest term so far is {latest}" if latest > own else ""
     return Reason(
-        f"{name} must not go from term {own} to term {shown.term}: a candidate's term goes up by one{known}",
+        f"{name} must not go from term {own} to term {shown.term}: "
+        f"a candidate's term goes up by one{known}",
         raft_rules.BEGINS_AS_CANDIDATE,
     )
 
@@ -179,7 +188,9 @@ def _votes_for_another(steps: Steps, name: str, shown: Shown) -> Reason:
 def state_mismatch(
     steps: Steps, line: Line, field: str, by_spec: Shown, action: str, denial: Refusal | None
 ) -> TraceMismatch:
-    """The reason why a node must not have the state that a line shows. The run returns to the state before the line.
+    """The reason why a node must not have the state that a line shows.
+
+    The run returns to the state before the line.
 
     Args:
         steps: The run of the spec, after the steps that come nearest to the line.
@@ -187,7 +198,8 @@ def state_mismatch(
         field: The first wrong field.
         by_spec: The state that the line should show.
         action: The last of those steps.
-        denial: The condition that forbids the node to handle the message as the line shows; None if there is none.
+        denial: The condition that forbids the node to handle the message as the line shows; None if
+            there is none.
     """
     steps.run.back(steps.before)
     reason = _Wrong(steps, line, field, by_spec, denial is not None).reason()
@@ -229,7 +241,10 @@ class _Wrong:
                     self.name, self.shown.last_log_index + 1, kept, f"this {m.kind}"
                 )
             if self.denied:
-                why = f"{self.name} must reject this {m.kind}: {self._does_not_follow_on(*m.said[:2])}"
+                why = (
+                    f"{self.name} must reject this {m.kind}: "
+                    f"{self._does_not_follow_on(*m.said[:2])}"
+                )
                 return self._accepted(Reason(why, NAMED["AppendEntries consistency check"]))
         match self.field:
             case "term":
@@ -245,7 +260,10 @@ class _Wrong:
                 and m.kind == "install_snapshot"
                 and m.said[0] == self.shown.snapshot_index
             ):
-                why = f"{self.name} must not install this snapshot: it ends at entry {m.said[0]}, and {self.name}'s own at entry {self.before.snapshot_index}"
+                why = (
+                    f"{self.name} must not install this snapshot: it ends at entry {m.said[0]}, "
+                    f"and {self.name}'s own at entry {self.before.snapshot_index}"
+                )
                 return Reason(why, raft_rules.NEWEST_SNAPSHOT)
         return self._must_be("")
 
@@ -265,7 +283,10 @@ class _Wrong:
             self.shown.term == self.before.term
             and "candidate" == self.shown.role == self.by_spec.role
         ):
-            why = f"{self.name} must start a new term to become candidate: it is in term {self.shown.term} already"
+            why = (
+                f"{self.name} must start a new term to become candidate: "
+                f"it is in term {self.shown.term} already"
+            )
             return Reason(why, raft_rules.BEGINS_AS_CANDIDATE)
         return self._must_be(raft_rules.TERM_RISES)
 
@@ -279,7 +300,10 @@ class _Wrong:
         deed = f"{name} must not vote for {self.steps.name(new)}"
         asked = m is not None and m.kind == "request_vote" and m.source == new
         if term > self.before.term and new == self.before.voted_for and not asked:
-            why = f"{name} must clear voted_for in term {term}: its vote for {self.steps.name(new)} is of term {self.before.term}"
+            why = (
+                f"{name} must clear voted_for in term {term}: "
+                f"its vote for {self.steps.name(new)} is of term {self.before.term}"
+            )
             return Reason(why, raft_rules.VOTE_OF_TERM)
         if new == self.line.node:
             return Reason(
@@ -287,12 +311,14 @@ class _Wrong:
             )
         if m is None or not asked:
             return Reason(
-                f"{deed} here: this line does not receive a request_vote from {self.steps.name(new)}",
+                f"{deed} here: this line does not receive a request_vote from "
+                f"{self.steps.name(new)}",
                 NAMED["vote once per term"],
             )
         if m.term < self.by_spec.term:
             return Reason(
-                f"{deed}: the request is of term {m.term}, and {name} is in term {self.by_spec.term}",
+                f"{deed}: the request is of term {m.term}, and {name} is in term "
+                f"{self.by_spec.term}",
                 NAMED["ignore stale-term messages"],
             )
         if old is not None:
@@ -302,19 +328,28 @@ class _Wrong:
             )
         last_index, last_term = m.said
         own = f"(last term {self.before.last_log_term}, index {self.before.last_log_index})"
-        why = f"{deed}: {self.steps.name(new)}'s log (last term {last_term}, index {last_index}) is behind {name}'s {own}"
+        why = (
+            f"{deed}: {self.steps.name(new)}'s log (last term {last_term}, index {last_index}) is "
+            f"behind {name}'s {own}"
+        )
         return Reason(why, NAMED["candidate's log must be up to date"])
 
     def _accepted(self, reason: Reason) -> Reason:
         """The reason if the line shows that the node accepted a message that it must reject."""
-        shows = f"The line shows {self.field} {short(getattr(self.shown, self.field))} instead of {short(getattr(self.by_spec, self.field))}"
+        shows = (
+            f"The line shows {self.field} {short(getattr(self.shown, self.field))} instead of "
+            f"{short(getattr(self.by_spec, self.field))}"
+        )
         return Reason(f"{reason.why}. {shows}", reason.rule)
 
     def _does_not_follow_on(self, prev: int, prev_term: int) -> str:
         log = self.steps.run.peek("log", self.steps.nodes[self.line.node])
         if prev > len(log):
             return f"its prev_log_index is {prev}, but {self.name}'s log ends at entry {len(log)}"
-        return f"its prev_log_term is {prev_term}, but {self.name}'s entry {prev} is of term {log[prev - 1].term}"
+        return (
+            f"its prev_log_term is {prev_term}, but {self.name}'s entry {prev} is of term "
+            f"{log[prev - 1].term}"
+        )
 
     def _log(self) -> Reason:
         m, name = self.line.message, self.name
@@ -323,7 +358,8 @@ class _Wrong:
         )
         if self.shown.role == "leader" and not self.line.entries and shown > before:
             return Reason(
-                f"{name} appended {entries(before + 1, shown)} as leader, but the line has no `entries`",
+                f"{name} appended {entries(before + 1, shown)} as leader, "
+                "but the line has no `entries`",
                 "",
             )
         if shown < min(before, right):
@@ -336,7 +372,10 @@ class _Wrong:
             )
         if right < before and m is not None and m.kind == "install_snapshot":
             own = self.steps.run.peek("log", self.steps.nodes[self.line.node])[m.said[0] - 1].term
-            why = f"{name} must delete {entries(right + 1, before)}: its entry {m.said[0]} is of term {own}, the snapshot's is of term {m.said[1]}"
+            why = (
+                f"{name} must delete {entries(right + 1, before)}: "
+                f"its entry {m.said[0]} is of term {own}, the snapshot's is of term {m.said[1]}"
+            )
             return Reason(why, raft_rules.SNAPSHOT_REPLACES)
         if right < min(before, shown):
             return keeps_conflict(name, right + 1, before, "this append_entries")
@@ -350,7 +389,10 @@ class _Wrong:
         if shown < before:
             return commit_falls(name, before, shown)
         if m is None or m.kind != "append_entries":
-            why = f"{name} must not set commit_index to {shown}: it has learned of commits only up to entry {right}"
+            why = (
+                f"{name} must not set commit_index to {shown}: "
+                f"it has learned of commits only up to entry {right}"
+            )
             return Reason(why, "" if self.shown.role == "leader" else raft_rules.COMMIT_FROM_LEADER)
         prev, _, carried, leader_commit = m.said
         return commits_otherwise(

@@ -1,8 +1,11 @@
-"""Finds out what a crash has left on a node's disk. This is the only choice in Ionian's format, and a bounded search decides it.
+"""Finds out what a crash has left on a node's disk.
 
-The disk has all lines that took effect, and some of those that waited for a write. It may also have part of one more write: a vote, a term, or
-the first entries of an AppendEntries. A `start` shows what was found. The spec has steps for crashes, which explain it. The last entry's index and
-term identify the log, so every explanation leads to the same state.
+This is the only choice in Ionian's format, and a bounded search decides it.
+
+The disk has all lines that took effect, and some of those that waited for a write. It may also have
+part of one more write: a vote, a term, or the first entries of an AppendEntries. A `start` shows
+what was found. The spec has steps for crashes, which explain it. The last entry's index and term
+identify the log, so every explanation leads to the same state.
 """
 
 from __future__ import annotations
@@ -32,8 +35,8 @@ class Restart:
         steps: Takes the steps.
         line: The `start`.
         lost: The node's lines that waited for a write, in order.
-        unlogged: Messages that the node may have handled without a line, in the order of sending. Empty if writes are logged, because then every write has a
-            line.
+        unlogged: Messages that the node may have handled without a line, in the order of sending.
+            Empty if writes are logged, because then every write has a line.
     """
 
     def __init__(
@@ -60,7 +63,10 @@ class Restart:
         self._crash(None)
 
     def _ways(self) -> Iterator[AppendEntries | None]:
-        """The AppendEntries that may have been written in part; None if there is none. Between these, the pending lines are taken as written, one by one."""
+        """The AppendEntries that may have been written in part; None if there is none.
+
+        Between these, the pending lines are taken as written, one by one.
+        """
         lost = self.lost
         for survivors in range(len(lost) + 1):
             yield None
@@ -73,7 +79,9 @@ class Restart:
         yield from self._learn_commit_index()
 
     def _learn_commit_index(self) -> Iterator[None]:
-        """Take each AppendEntries that may have left the commit index that was found, as handled to its end."""
+        """Take each AppendEntries that may have left the commit index that was found, as handled to
+        its end.
+        """
         run, least = self.steps.run, self.shown.commit_index
         if least <= run.peek("commit_index", self.node):
             return
@@ -91,7 +99,8 @@ class Restart:
         self._tries += 1
         if self._tries > MOST_TRIES:
             raise LimitReached(
-                f"{MOST_TRIES:,} ways to explain what the crash left on the disk were tried, and none fits"
+                f"{MOST_TRIES:,} ways to explain what the crash left on the disk were tried, "
+                "and none fits"
             )
         mark = self.steps.run.mark()
         try:
@@ -114,7 +123,9 @@ class Restart:
                 yield request
 
     def _crash(self, request: AppendEntries | None) -> None:
-        """Take the steps of a crash that left part of a request's entries, or a whole snapshot, on the disk."""
+        """Take the steps of a crash that left part of a request's entries, or a whole snapshot, on
+        the disk.
+        """
         run, n, shown = self.steps.run, self.node, self.shown
         covered = shown.snapshot_index or 0
         known = run.peek("commit_index", n)
@@ -157,9 +168,15 @@ class Restart:
         if field == "role":
             why = f"{self.steps.name(self.line.node)} must come up as follower, not as {seen}"
             return TraceMismatch("restart", f"role == {held}", why, rule=STARTS_AS_FOLLOWER)
-        why = f"{self.steps.name(self.line.node)} comes up with {field} {short(seen)}, but its disk held {field} {short(held)}"
+        why = (
+            f"{self.steps.name(self.line.node)} comes up with {field} {short(seen)}, "
+            f"but its disk held {field} {short(held)}"
+        )
         if field == "commit_index" and seen > known_commit:
-            why = f"{self.steps.name(self.line.node)} must not come up with commit_index {seen}: it had learned of commits only up to entry {known_commit}"
+            why = (
+                f"{self.steps.name(self.line.node)} must not come up with commit_index {seen}: "
+                f"it had learned of commits only up to entry {known_commit}"
+            )
         elif field == "commit_index" and seen > self.shown.last_log_index:
             name, last = self.steps.name(self.line.node), self.shown.last_log_index
             why = f"{name} must not come up with commit_index {seen}: its log ends at entry {last}"
@@ -189,7 +206,9 @@ class Restart:
             self.steps.take("vote_in_silence", n, Term(shown.term), vote)
 
     def _may_be_found(self, term: int, voted_for: int | None) -> bool:
-        """Whether a request to the node, or the node itself, may have left this term and vote on its disk."""
+        """Whether a request to the node, or the node itself, may have left this term and vote on
+        its disk.
+        """
         if self.steps.header.writes_logged:
             # A term may be written before the vote for it.
             return any(

@@ -1,4 +1,6 @@
-"""Explains a line in Ionian's format by steps of `spec/any_raft.py`: the received message, then the steps to the state shown."""
+"""Explains a line in Ionian's format by steps of `spec/any_raft.py`: the received message, then the
+steps to the state shown.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +37,9 @@ from spec.raft import Leadership as Leader
 from spec.replicated_log import Entry, Index, Term, Value
 
 HUGE = 2 * LIMIT
-"""A bound that no run reaches. The check never enumerates terms, indexes or values, so a huge scope costs nothing."""
+"""A bound that no run reaches. The check never enumerates terms, indexes or values, so a huge scope
+costs nothing.
+"""
 ROLES = {Role.FOLLOWER: "follower", Role.CANDIDATE: "candidate", Role.LEADER: "leader"}
 _STATE = ("current_term", "voted_for", "role", "log", "commit_index", "snapshot_index")
 ROLE_OF = {word: role for role, word in ROLES.items()}
@@ -61,17 +65,23 @@ class Steps:
         self.sent: dict[Message, Said] = {}
         """Every message that a line has sent, with the spec's message."""
         self.explains = True
-        """Whether a mismatch gives its reason, which is costly. False while other explanations remain."""
+        """Whether a mismatch gives its reason, which is costly. False while other explanations
+        remain.
+        """
         self.line: Line
         """The line that is being explained. It may have waited for a write."""
         self.before = 0
         """The run's mark before that line."""
         self.last_shown = [Shown(0, None, "follower", 0, 0, 0, 0)] * len(header.nodes)
-        """The state in each node's last line. Its commit index may be lower than in the spec: a node may commit later than it could."""
+        """The state in each node's last line. Its commit index may be lower than in the spec: a
+        node may commit later than it could.
+        """
         self.led: list[dict[int, Leadership]] = [{} for _ in header.nodes]
         """For each node, what it had in the terms that it has led since its last start."""
         self.idle: list[set[Message]] = [set() for _ in header.nodes]
-        """The messages that each node has handled in its present state. To handle one again adds nothing."""
+        """The messages that each node has handled in its present state. To handle one again adds
+        nothing.
+        """
         self.members = Members(header)
         self.news = CommitNews()
         self._acting = self.nodes[0]
@@ -93,7 +103,10 @@ class Steps:
         return Run(run.protocol, run.state)
 
     def _start_with(self, given: Mapping[int, GivenDisk]) -> None:
-        """Begin the run with something on some disks. Candidates and leaders know the votes and the entries on the other disks."""
+        """Begin the run with something on some disks.
+
+        Candidates and leaders know the votes and the entries on the other disks.
+        """
         for node, disk in given.items():
             n, state = self.nodes[node], disk.state
             self.members.note(0, disk.log)
@@ -127,7 +140,9 @@ class Steps:
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
 
     def _counted_before(self, leader: int, given: Mapping[int, GivenDisk]) -> int:
-        """The entry for whose commit a leader has needed its own copy before the trace began; 0 if there is none."""
+        """The entry for whose commit a leader has needed its own copy before the trace began; 0 if
+        there is none.
+        """
         n, own = self.nodes[leader], given[leader]
         committed = min(
             max(disk.committed for disk in given.values() if disk.state.term <= own.state.term),
@@ -286,7 +301,10 @@ class Steps:
             raise self.mismatch(action, *arguments)
 
     def append(self, n: Node, entry: ShownEntry) -> None:
-        """Let leader `n` append an entry. Raises TraceMismatch if a rule for changes of members forbids it."""
+        """Let leader `n` append an entry.
+
+        Raises TraceMismatch if a rule for changes of members forbids it.
+        """
         run, command, value = self.run, entry[1], self.entry(entry).value
         if not isinstance(command, Configuration) or run.peek("role", n) is not Role.LEADER:
             self.take("client_request", n, value)
@@ -331,7 +349,10 @@ class Steps:
             messages.clear()
 
     def explain(self, line: Line) -> None:
-        """Take the steps of a `receive` or `step` line. Raises TraceMismatch if no steps lead to the state shown."""
+        """Take the steps of a `receive` or `step` line.
+
+        Raises TraceMismatch if no steps lead to the state shown.
+        """
         changes_nothing = line.state == self.last_shown[line.node] and not line.entries
         if changes_nothing and line.message in self.idle[line.node]:
             return
@@ -375,7 +396,9 @@ class Steps:
         return self._lead_to(line, said)
 
     def _readings(self, line: Line, said: Said) -> Iterator[Said]:
-        """How much of a message a node may handle: all of it, its first entries, or only its term."""
+        """How much of a message a node may handle: all of it, its first entries, or only
+        its term.
+        """
         yield said
         assert line.message is not None, "the line receives the message"
         last, partial = (
@@ -387,7 +410,8 @@ class Steps:
             and isinstance(said, AppendEntries)
             and said.prev_log_index <= last < said.entries.last
         ):
-            # The log may be full. The leader could have sent this shorter message as well, with `send_any_entries`.
+            # The log may be full. The leader could have sent this shorter message as well, with
+            # `send_any_entries`.
             prev = int(said.prev_log_index)
             shorter = replace(
                 said, entries=Window(Index, prev, said.entries.entries[: last - prev])
@@ -397,7 +421,9 @@ class Steps:
         yield None
 
     def _lead_to(self, line: Line, said: Said) -> None:
-        """Take the step that handles a message, if there is one, and then the steps to the state shown."""
+        """Take the step that handles a message, if there is one, and then the steps to the state
+        shown.
+        """
         action = "step" if line.message is None else HANDLERS[line.message.kind]
         if said is not None:
             assert line.message is not None, "a message is handled"
@@ -425,7 +451,8 @@ class Steps:
             case "vote_reply":
                 return m.term == term and m.said[0] and self.run.peek("role", n) is Role.CANDIDATE
             case "append_reply":
-                # A failure in the leader's own term only suggests a next_index, which the leader chooses freely.
+                # A failure in the leader's own term only suggests a next_index, which the leader
+                # chooses freely.
                 return m.term == term and m.said[0] and self.run.peek("role", n) is Role.LEADER
             case _:
                 return True
@@ -450,7 +477,10 @@ class Steps:
             self.take(*step)
         for entry in line.entries:
             if entry[0] != (own := run.peek("current_term", n)):
-                why = f"{self.name(line.node)} leads term {own}, and must not append an entry of term {entry[0]}"
+                why = (
+                    f"{self.name(line.node)} leads term {own}, and must not append an entry of "
+                    f"term {entry[0]}"
+                )
                 raise TraceMismatch(
                     "client_request", f"entries[].term == {own}", why, rule=ENTRIES_OF_ITS_TERM
                 )
@@ -476,7 +506,10 @@ class Steps:
             raise self._state_mismatch(line, field, taken[-1].action if taken else action, said)
 
     def _stand_in_two_steps(self, line: Line, shown: Shown) -> None:
-        """Take the steps of a candidate that does not vote for itself at once. Unless the header allows it, a voter that does so has lost its vote."""
+        """Take the steps of a candidate that does not vote for itself at once.
+
+        Unless the header allows it, a voter that does so has lost its vote.
+        """
         run, n = self.run, self.nodes[line.node]
         term = run.peek("current_term", n)
         if (shown.term, shown.voted_for, line.message) == (term + 1, None, None):
@@ -501,7 +534,10 @@ class Steps:
     # --- What a line shows
 
     def wrong_field(self, n: Node, shown: Shown, least_commit: int = 0) -> str | None:
-        """The first field that differs from the spec; None if all agree. The commit index may be lower, down to `least_commit`."""
+        """The first field that differs from the spec; None if all agree.
+
+        The commit index may be lower, down to `least_commit`.
+        """
         by_spec = self.state_of(n)
         if by_spec == shown:
             return None
@@ -518,7 +554,10 @@ class Steps:
         )
 
     def _state_mismatch(self, line: Line, field: str, action: str, said: Said) -> TraceMismatch:
-        """The mismatch for a wrong field. If a helper in the handler's step rejected the message, the mismatch names its condition."""
+        """The mismatch for a wrong field.
+
+        If a helper in the handler's step rejected the message, the mismatch names its condition.
+        """
         if not self.explains:
             return TraceMismatch(action, "", "")
         run, by_spec, denied = self.run, self.state_of(self.nodes[line.node]), []

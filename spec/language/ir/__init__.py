@@ -1,9 +1,9 @@
 """The typed intermediate representation that every engine reads.
 
 Expressions are trees of frozen dataclasses; each node carries its type and its place in the source.
-Parts are evaluated in the order of a node's fields, and all of them unless the node says otherwise. Places are for messages and
-comments only: an engine never decides by them.
-A name is a parameter, a `let` or a bound variable; names are unique within one definition.
+Parts are evaluated in the order of a node's fields, and all of them unless the node says otherwise.
+Places are for messages and comments only: an engine never decides by them. A name is a parameter, a
+`let` or a bound variable; names are unique within one definition.
 
 Modules:
 

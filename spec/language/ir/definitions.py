@@ -1,4 +1,6 @@
-"""The statements of the IR, and what a protocol defines: variables, actions, properties and refinement mappings."""
+"""The statements of the IR, and what a protocol defines: variables, actions, properties and
+refinement mappings.
+"""
 
 from __future__ import annotations
 
@@ -128,10 +130,11 @@ class Action:
 
 @dataclass(frozen=True)
 class Property:
-    """A property; `kind` is invariant, action_property, witness, may_end, constraint or a temporal kind.
+    """A property; `kind` is invariant, action_property, witness, may_end, constraint or a temporal
+    kind.
 
-    `on_step` tells whether it relates a state and its successor (reads are then primed or not). `topic` is not empty
-    for a lemma: an invariant that a proof rests on.
+    `on_step` tells whether it relates a state and its successor (reads are then primed or not).
+    `topic` is not empty for a lemma: an invariant that a proof rests on.
     """
 
     name: str
@@ -155,7 +158,9 @@ TEMPORAL = ("eventually", "leads_to", "infinitely_often", "eventually_always")
 
 @dataclass(frozen=True)
 class Refinement:
-    """A refinement mapping: the abstract protocol and each of its variables over the concrete state."""
+    """A refinement mapping: the abstract protocol and each of its variables over the concrete
+    state.
+    """
 
     name: str
     target: type
@@ -193,11 +198,15 @@ class ProtocolIR:
     constants: tuple[tuple[str, str], ...] = ()
     """The name and the description of each number that the scope sets."""
     named_elements: tuple[Const | Constant, ...] = ()
-    """The elements that the spec names by their numbers, as in `Term(3)`; 0 aside, which every scope has."""
+    """The elements that the spec names by their numbers, as in `Term(3)`; 0 aside, which every
+    scope has.
+    """
     lane: tuple[str, SortType] | None = field(default=None, compare=False)
     """The method that sums up an element of a sort, each of which is a lane of a counterexample."""
     switches: tuple[tuple[str, str], ...] = field(default=(), compare=False)
-    """The name and the description of each switch. Only the IR of a class reads them (`switches.py`)."""
+    """The name and the description of each switch. Only the IR of a class reads them
+    (`switches.py`).
+    """
     counting_facts: tuple[Helper, ...] = field(default=(), compare=False)
     """For a proof: helpers that are true for all configurations and sets."""
     tables: tuple[Table, ...] = field(default=(), compare=False)

@@ -30,7 +30,10 @@ NOWHERE = Place("", 0, 0)
 
 @dataclass_transform(frozen_default=True, kw_only_default=True)
 class Node:
-    """Base of expressions and statements. Each class of them is a frozen dataclass with keyword arguments."""
+    """Base of expressions and statements.
+
+    Each class of them is a frozen dataclass with keyword arguments.
+    """
 
     def __init_subclass__(cls) -> None:
         dataclass(frozen=True, kw_only=True)(cls)
@@ -56,7 +59,9 @@ class Name(Expr):
 
 
 class Read(Expr):
-    """A state variable (`keys` empty) or one entry of a map variable; `primed` in the state after the step."""
+    """A state variable (`keys` empty) or one entry of a map variable; `primed` in the state after
+    the step.
+    """
 
     variable: str
     keys: tuple[Expr, ...] = ()
@@ -102,7 +107,9 @@ class IsNone(Expr):
 
 
 class Compare(Expr):
-    """`==`, `!=`, `<`, `<=`, `>` or `>=` of two values of one type (of sets: subset), evaluated left to right."""
+    """`==`, `!=`, `<`, `<=`, `>` or `>=` of two values of one type (of sets: subset), evaluated
+    left to right.
+    """
 
     operator: str
     left: Expr
@@ -247,7 +254,9 @@ class First(Expr):
 
 
 class Neighbour(Expr):
-    """The next (`by` 1; may leave the scope) or previous (`by` -1; undefined at 0) element of an ordered sort."""
+    """The next (`by` 1; may leave the scope) or previous (`by` -1; undefined at 0) element of an
+    ordered sort.
+    """
 
     of: Expr
     by: int
@@ -291,7 +300,9 @@ class SortSize(Expr):
 
 
 class Constant(Expr):
-    """A plain number that the scope sets, never negative; the element with this number; or a switch."""
+    """A plain number that the scope sets, never negative; the element with this number; or a
+    switch.
+    """
 
     name: str
 
@@ -368,7 +379,9 @@ class Extend(Expr):
 
 
 class Part(Expr):
-    """`sequence.part(first, last)`: the entries at these positions as a sequence of their own; `tail` begins at 2."""
+    """`sequence.part(first, last)`: the entries at these positions as a sequence of their own;
+    `tail` begins at 2.
+    """
 
     sequence: Expr
     first: Expr

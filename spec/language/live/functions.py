@@ -21,7 +21,10 @@ ABSENT = object()
 
 @dataclass(eq=False)
 class Definition:
-    """A function as the parser reads it. The name in `tree` is the one that the spec calls it by."""
+    """A function as the parser reads it.
+
+    The name in `tree` is the one that the spec calls it by.
+    """
 
     function: FunctionType
     code: CodeType
@@ -92,7 +95,8 @@ def read_function(function: FunctionType, name: str) -> Definition:
     tree = copy.copy(find_tree(code, text))
     if tree is None:
         raise place.error(
-            f"`{name}` runs code that is not a plain `def` at this line; write one, or import the file again if it has changed"
+            f"`{name}` runs code that is not a plain `def` at this line; "
+            "write one, or import the file again if it has changed"
         )
     tree.name = name
     names = function.__globals__

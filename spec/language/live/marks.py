@@ -28,7 +28,9 @@ KINDS = ("action", "refines", *PROPERTY_KINDS, "lane")
 
 @dataclass(frozen=True)
 class Mark:
-    """A decorator of the language, with its argument: a caption, a topic or an abstract protocol."""
+    """A decorator of the language, with its argument: a caption, a topic or an
+    abstract protocol.
+    """
 
     kind: str
     argument: object = None

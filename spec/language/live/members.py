@@ -96,7 +96,10 @@ class Members:
                 yield Declaration(name, owner, text.source, item, text.tree.body[i + 1 : i + 2])
 
     def _left_to_mixin(self, name: str) -> bool:
-        """Whether a mixin's annotation declares a variable. It may be meant for type checkers only."""
+        """Whether a mixin's annotation declares a variable.
+
+        It may be meant for type checkers only.
+        """
         for owner in self.owners:
             if name in vars(owner) and not is_generated(vars(owner)[name]):
                 return False
@@ -112,7 +115,8 @@ class Members:
         if not isinstance(member, FunctionType):
             if mark or above or self._is_root(owner, name):
                 raise place_in(owner, name, self.cls).error(
-                    f"`{name}` must be a plain method, but Python finds {_described(member)}; write it with `def`, and with no decorator but Ionian's"
+                    f"`{name}` must be a plain method, but Python finds {_described(member)}; "
+                    "write it with `def`, and with no decorator but Ionian's"
                 )
             return
         try:
@@ -233,7 +237,8 @@ def _check_replacement(method: Definition) -> None:
     cells = method.function.__closure__ or ()
     if cells and cells[0].cell_contents is not method.owner:
         raise method.place.error(
-            f"`{name}` calls super(), but another class has taken it over; write it again in that class"
+            f"`{name}` calls super(), but another class has taken it over; "
+            "write it again in that class"
         )
 
 

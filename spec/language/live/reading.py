@@ -73,7 +73,9 @@ _caches: list[Any] = []
 
 
 def until_read_again(cached: F) -> F:
-    """For a `functools` cache whose keys are protocol classes: clear it when a class is read again."""
+    """For a `functools` cache whose keys are protocol classes: clear it when a class is
+    read again.
+    """
     _caches.append(cached)
     return cached
 

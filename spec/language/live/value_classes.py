@@ -69,7 +69,10 @@ def _compare_fields(record: RecordType, protocol: Place) -> None:
     cls, names = record.cls, [name for name, _ in record.fields]
     live = [field.name for field in dataclasses.fields(cls)]
     if live != names:
-        message = f"the record `{record}` has the fields {', '.join(live)}, but its text has {', '.join(names)}"
+        message = (
+            f"the record `{record}` has the fields {', '.join(live)}, "
+            f"but its text has {', '.join(names)}"
+        )
         raise _error(cls, "", protocol, f"{message}; write each field once, directly in the class")
     if "__eq__" not in vars(cls):
         raise _error(

@@ -40,13 +40,19 @@ class Queues(Changeable):
     __slots__ = ()
 
     def send(self: Any, *keys_and_message: Any) -> None:
-        """Put a message at the end of a channel. A step that sends to a full channel leaves the scope."""
+        """Put a message at the end of a channel.
+
+        A step that sends to a full channel leaves the scope.
+        """
         *keys, message = keys_and_message
         key = tuple(keys) if len(keys) > 1 else keys[0]
         self[key] = self[key].append(message)
 
     def receive(self: Any, *keys: Any) -> Any:
-        """Take the first message out of a channel. The step is not enabled while the channel is empty."""
+        """Take the first message out of a channel.
+
+        The step is not enabled while the channel is empty.
+        """
         key = keys if len(keys) > 1 else keys[0]
         if not self[key]:
             raise EmptyChannel
@@ -66,7 +72,10 @@ class Map(Queues, Generic[K, V]):
 
     @staticmethod
     def filled(keys: tuple[type[Sort | Ordered], ...], value: T) -> Map[Any, T]:
-        """The map with one value for all keys: `Map.filled((Term, Index), x)`. The sorts may be huge."""
+        """The map with one value for all keys: `Map.filled((Term, Index), x)`.
+
+        The sorts may be huge.
+        """
         sizes = active().sizes
         if math.prod(sizes[sort] for sort in keys) > _MOST_LISTED:
             return SparseMap({}, value)
@@ -138,7 +147,10 @@ def _ascending_positions(keys: tuple[Any, ...], classes: object) -> list[int] | 
 
 
 class SparseMap(Map[K, V]):
-    """A map with too many keys to list, as in a recorded run. Its items are those that differ from `default`."""
+    """A map with too many keys to list, as in a recorded run.
+
+    Its items are those that differ from `default`.
+    """
 
     __slots__ = ("default",)
 
@@ -244,7 +256,10 @@ class Window(_Positioned[I, T]):
 
 
 class Seq(_Positioned[I, T]):
-    """A sequence at positions 1..last. Its operations return new sequences, as `Append(s, e)` in TLA+."""
+    """A sequence at positions 1..last.
+
+    Its operations return new sequences, as `Append(s, e)` in TLA+.
+    """
 
     __slots__ = ()
 
@@ -272,13 +287,15 @@ class Seq(_Positioned[I, T]):
         return self.part(self.index(2), self.last)
 
     def part(self, first: I, last: I) -> Seq[I, T]:
-        """The entries at positions first..last as a sequence of their own, as `SubSeq(s, first, last)` in TLA+.
+        """The entries at positions first..last as a sequence of their own, as
+        `SubSeq(s, first, last)` in TLA+.
 
         Undefined unless the sequence has all of them. With first = last + 1, it is empty.
         """
         if not 1 <= first <= int(last) + 1 or last > self.last:
             raise Undefined(
-                f"part({first!r}, {last!r}) of {self!r} needs 1 <= {first!r} <= {last!r} + 1 and {last!r} <= {self.last!r}"
+                f"part({first!r}, {last!r}) of {self!r} needs 1 <= {first!r} <= {last!r} + 1 and "
+                f"{last!r} <= {self.last!r}"
             )
         return Seq(self.index, 0, tuple(self.entries[int(first) - 1 : int(last)]))
 
@@ -294,7 +311,8 @@ class Seq(_Positioned[I, T]):
         """The entries at positions after+1..last; undefined unless after <= last <= self.last."""
         if not after <= last <= self.last:
             raise Undefined(
-                f"window({after!r}, {last!r}) of {self!r} needs {after!r} <= {last!r} <= {self.last!r}"
+                f"window({after!r}, {last!r}) of {self!r} needs {after!r} <= {last!r} <= "
+                f"{self.last!r}"
             )
         return Window(self.index, after, self.entries[int(after) : int(last)])
 
@@ -302,7 +320,8 @@ class Seq(_Positioned[I, T]):
         """Keep the positions before `at`; from `at` on, take the window's entries."""
         if not (window.after < at <= window.last and int(at) <= int(self.last) + 1):
             raise Undefined(
-                f"splice at {at!r} needs a window that has an entry there, and a sequence that reaches up to it; got {window!r} and {self!r}"
+                f"splice at {at!r} needs a window that has an entry there, and a sequence that "
+                f"reaches up to it; got {window!r} and {self!r}"
             )
         return Seq(
             self.index,

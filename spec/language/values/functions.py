@@ -40,7 +40,9 @@ def in_force(rule: str) -> bool:
 
 @functools.cache
 def rule_id(name: str) -> str:
-    """The form of a rule's name used on the command line: lower case, words joined by hyphens, no other signs."""
+    """The form of a rule's name used on the command line: lower case, words joined by hyphens, no
+    other signs.
+    """
     return "-".join("".join(c for c in name.lower() if c.isalnum() or c in " -").split())
 
 
@@ -92,5 +94,8 @@ def is_quorum(members: frozenset[S] | set[S], sort: type[S]) -> bool:
 
 
 def is_majority(members: frozenset[S] | set[S], of: frozenset[S] | set[S]) -> bool:
-    """Whether more than half of `of` are members. `of` may be part of the state, such as a configuration. The empty set has no majority."""
+    """Whether more than half of `of` are members.
+
+    `of` may be part of the state, such as a configuration. The empty set has no majority.
+    """
     return 2 * len(members & of) > len(of)

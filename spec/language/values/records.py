@@ -13,7 +13,10 @@ T = TypeVar("T")
 
 
 class _Record:
-    """What all records share: their hash is computed once. A message is looked up in sets far more often than it is made."""
+    """What all records share: their hash is computed once.
+
+    A message is looked up in sets far more often than it is made.
+    """
 
     # No field has a name of this form.
     __slots__ = ("__hashed__",)
@@ -59,8 +62,11 @@ def record(cls: type[T]) -> type[T]:
 
 
 def _maker(cls: type, names: list[str]) -> Any:
-    """`__new__` of a record: the fields are set on an object of a class that may change, which then becomes a record."""
-    # A frozen dataclass's own `__init__` takes five times as long, and most of a step's time is that of making messages.
+    """`__new__` of a record: the fields are set on an object of a class that may change, which then
+    becomes a record.
+    """
+    # A frozen dataclass's own `__init__` takes five times as long, and most of a step's time is
+    # that of making messages.
     changeable = type(cls.__name__, (_Record,), {"__slots__": tuple(names)})
     lines = [
         f"def __new__({', '.join(['__cls__', *names])}):",

@@ -34,7 +34,8 @@ def elements(cls: type[S], size: int) -> list[S]:
 
 
 class Sort(metaclass=_SortMeta):
-    """An unordered sort: elements are interchangeable, compare only with `==`, and print as n1, n2, ...
+    """An unordered sort: elements are interchangeable, compare only with `==`, and print as n1, n2,
+    ...
 
     A spec derives its own: `class Node(Sort): ...`.
     """
@@ -62,10 +63,12 @@ class Sort(metaclass=_SortMeta):
 
 
 class Ordered(int, metaclass=_SortMeta):
-    """An ordered sort of N elements 0..N-1; with `zero=True`, N elements 1..N and a zero below them.
+    """An ordered sort of N elements 0..N-1; with `zero=True`, N elements 1..N and a zero below
+    them.
 
-    `x + n` is the element n further on; an action that would step beyond the last one leaves the scope. `x - n` is the element n before it.
-    A plain number on the left gives a plain number: `int(x) + 1` has no bound.
+    `x + n` is the element n further on; an action that would step beyond the last one leaves the
+    scope. `x - n` is the element n before it. A plain number on the left gives a plain number:
+    `int(x) + 1` has no bound.
     """
 
     beyond: ClassVar[int] = 0
@@ -114,7 +117,8 @@ class Ordered(int, metaclass=_SortMeta):
 
 
 class Position(Ordered):
-    """The ordered sort of positions in sequences: 0 (before the first), 1..N, and N+1 (after the last).
+    """The ordered sort of positions in sequences: 0 (before the first), 1..N, and N+1 (after the
+    last).
 
     N, the scope's size, is the length of the longest sequence.
     """
@@ -127,4 +131,6 @@ class ChannelSlot(Position):
 
 
 class Undefined(Exception):
-    """An expression without a value (a read past the end of a sequence, a field of None): a mistake in the spec."""
+    """An expression without a value (a read past the end of a sequence, a field of None): a mistake
+    in the spec.
+    """

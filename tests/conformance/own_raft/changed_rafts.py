@@ -231,7 +231,9 @@ MISTAKES = {
     LowersItsCommitIndex: (10, "commitIndex never falls"),
     ChangesCommands: (1, "A follower's log changes only by AppendEntries"),
 }
-"""For each mistake: the number of seeds that are enough to find it, and the beginning of the rule that it breaks."""
+"""For each mistake: the number of seeds that are enough to find it, and the beginning of the rule
+that it breaks.
+"""
 
 
 class CommitsItsWholeLog(Node):

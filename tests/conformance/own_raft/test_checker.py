@@ -1,4 +1,6 @@
-"""A user's Raft is accepted if it is correct, however it is written, and refused with the rule that it breaks."""
+"""A user's Raft is accepted if it is correct, however it is written, and refused with the rule that
+it breaks.
+"""
 
 from __future__ import annotations
 

@@ -45,7 +45,8 @@ def _with(line: str, instead: str = "    def tick(self): return []") -> str:
         ("import nonsense", "raft.py:1: ModuleNotFoundError: No module named 'nonsense'"),
         (
             "def Node(): pass",
-            "raft.py:Node is called with (name, nodes, disk): TypeError: Node() takes 0 positional arguments but 3 were given",
+            "raft.py:Node is called with (name, nodes, disk): TypeError: "
+            "Node() takes 0 positional arguments but 3 were given",
         ),
         ("def Node(name, nodes, disk): pass", "Node must return a node; it returned None"),
         (_with(""), "Node has no method `tick`"),
@@ -121,7 +122,8 @@ def test_a_disk_keeps_what_was_assigned_and_nothing_else() -> None:
 CONNECTED = (
     PLAIN
     + """
-    def tick(self): return [{"kind": "other", "to": peer, "own": self.name} for peer in self.nodes if peer != self.name]
+    def tick(self): return [{"kind": "other", "to": peer, "own": self.name} \
+for peer in self.nodes if peer != self.name]
     def receive(self, message): heard.append((self.name, message["own"]))
     def connected(self, peer): heard.append((self.name, "+" + peer))
     def disconnected(self, peer): heard.append((self.name, "-" + peer))

@@ -1,4 +1,7 @@
-"""The known mistakes of PySyncObj are found. `pip install --target FOLDER pysyncobj==0.3.14`, and put the folder on PYTHONPATH."""
+"""The known mistakes of PySyncObj are found.
+
+`pip install --target FOLDER pysyncobj==0.3.14`, and put the folder on PYTHONPATH.
+"""
 
 from __future__ import annotations
 

@@ -175,7 +175,8 @@ IN_RAFT = [
         Edit(
             "raft.core",
             "        check(message)\n",
-            "        if message.term == 0:\n            self.voted_for = None\n        check(message)\n",
+            "        if message.term == 0:\n            self.voted_for = None\n"
+            "        check(message)\n",
         ),
         "Proposal, not leading",
         "The node's vote is the spec's",
@@ -228,7 +229,8 @@ IN_PAXOS = [
         Edit(
             "paxos.acceptor",
             "        self._outbox += [",
-            "        box = self._outbox if self._handed_over is None else self._handed_over.messages\n        box += [",
+            "        box = self._outbox if self._handed_over is None else "
+            "self._handed_over.messages\n        box += [",
         ),
         "acceptor, Accept",
         "A message waits for the next Ready",
@@ -302,7 +304,8 @@ BEYOND_THE_MODELS = [
         Edit(
             "raft.state",
             "        self.log = Log(",
-            "        self.voted_for = None if type(storage) is Log else self.voted_for\n        self.log = Log(",
+            "        self.voted_for = None if type(storage) is Log else self.voted_for\n"
+            "        self.log = Log(",
         ),
         "start",
         "the class of an object from the caller",
@@ -312,7 +315,8 @@ BEYOND_THE_MODELS = [
         Edit(
             "raft.state",
             "        self.log = Log(",
-            "        if not storage._terms:\n            self.voted_for = None\n        self.log = Log(",
+            "        if not storage._terms:\n            self.voted_for = None\n"
+            "        self.log = Log(",
         ),
         "start",
         "`._terms` is no method of `Storage`",
@@ -328,8 +332,8 @@ BEYOND_THE_MODELS = [
         Edit(
             "raft.election",
             _VOTE,
-            _VOTE
-            + "\n    for _ in node.log._terms:\n        pass\n    node.outbox_after_write[-1].vote_granted = True",
+            _VOTE + "\n    for _ in node.log._terms:\n        pass\n"
+            "    node.outbox_after_write[-1].vote_granted = True",
         ),
         "RequestVote, not leading",
         "VoteReply.vote_granted changes",

@@ -37,7 +37,9 @@ ELECTIONS = [
     Edit(
         "raft.log",
         "        return (last_term, last_index) >= (self.last_term, self.last_index)\n",
-        "        if last_term == self.last_term:\n            return last_index >= self.last_index\n        return last_term > self.last_term\n",
+        "        if last_term == self.last_term:\n"
+        "            return last_index >= self.last_index\n"
+        "        return last_term > self.last_term\n",
     ),
     Edit(
         "raft.quorum",
@@ -53,9 +55,11 @@ ELECTIONS = [
 FOLLOWER = [
     Edit(
         "raft.log",
-        "        for position in range(overlap):\n            if self.term(first + position) != terms[position]:\n"
+        "        for position in range(overlap):\n"
+        "            if self.term(first + position) != terms[position]:\n"
         "                return first + position\n        return None\n",
-        "        indexes = range(first, first + overlap)\n        return next((i for i in indexes if self.term(i) != terms[i - first]), None)\n",
+        "        indexes = range(first, first + overlap)\n"
+        "        return next((i for i in indexes if self.term(i) != terms[i - first]), None)\n",
     ),
     Edit(
         "raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"

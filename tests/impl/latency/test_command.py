@@ -1,4 +1,6 @@
-"""`ionian latency`: its tables, JSON and pictures, the same for the same seed; and what it refuses, in one message."""
+"""`ionian latency`: its tables, JSON and pictures, the same for the same seed; and what it refuses,
+in one message.
+"""
 
 from __future__ import annotations
 
@@ -330,9 +332,9 @@ def test_a_bad_file_is_refused_with_its_key(
     file = tmp_path / "t.toml"
     file.write_text('regions = ["a", "b"]\nround_trip_ms = [[1, 2], [2]]\n', encoding="utf-8")
     assert latency("--topology", str(file)) == 2
-    assert (
-        capsys.readouterr().err
-        == f"error: {file}: round_trip_ms: not square: the row of b has 1 numbers; it must have 2, one for each region\n"
+    assert capsys.readouterr().err == (
+        f"error: {file}: round_trip_ms: not square: the row of b has 1 numbers; "
+        "it must have 2, one for each region\n"
     )
 
 

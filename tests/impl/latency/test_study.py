@@ -1,4 +1,6 @@
-"""What is measured: without jitter exactly the closed form, with it never less, and the same for the same seed. Mistakes show."""
+"""What is measured: without jitter exactly the closed form, with it never less, and the same for
+the same seed. Mistakes show.
+"""
 
 from __future__ import annotations
 
@@ -129,7 +131,9 @@ def test_with_jitter_times_vary_and_none_is_below_the_closed_form(method: Method
 
 
 def test_the_mean_delay_is_what_the_topology_says() -> None:
-    """A read by a quorum of three: the lesser of two sums of two exponential times; its mean is 5/8 of a sum's."""
+    """A read by a quorum of three: the lesser of two sums of two exponential times; its mean is 5/8
+    of a sum's.
+    """
     times = measure(
         Deployment.of(topology((1000,), jitter=400), 3),
         BY_NAME["quorum-read"],
@@ -158,7 +162,10 @@ def testpercentiles_are_times_that_were_measured() -> None:
 def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(
     name: str, timeout: int
 ) -> None:
-    """A follower counts whole ticks of a tenth of the timeout, so it may stand a tick early. Two that stand at once need a second election."""
+    """A follower counts whole ticks of a tenth of the timeout, so it may stand a tick early.
+
+    Two that stand at once need a second election.
+    """
     deployment = Deployment.of(find_topology(name), 3)
     outages = sorted(outage(deployment, MS, timeout * MS, seed) for seed in range(15))
     election = 4 * deployment.longest_round_trip + 10 * MS

@@ -1,4 +1,6 @@
-"""Topologies: what the shipped ones are, and that whatever else a file holds is refused with its name and the key."""
+"""Topologies: what the shipped ones are, and that whatever else a file holds is refused with its
+name and the key.
+"""
 
 from __future__ import annotations
 

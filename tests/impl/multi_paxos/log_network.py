@@ -1,7 +1,8 @@
 """Multi-Paxos on a hostile network with failing disks: one seed, one run.
 
-Messages are lost, duplicated and reordered; a node is cut off for a while; nodes crash between any two of their duties, and of the writes under way a
-beginning survives. What is chosen is counted here from the votes on the disks, not by the nodes under test.
+Messages are lost, duplicated and reordered; a node is cut off for a while; nodes crash between any
+two of their duties, and of the writes under way a beginning survives. What is chosen is counted
+here from the votes on the disks, not by the nodes under test.
 """
 
 from __future__ import annotations
@@ -35,7 +36,9 @@ def pieces(ready: Ready) -> list[Ready]:
 
 
 class Host:
-    """A node, its disk and its state machine, which survives crashes as far as the commit index on the disk."""
+    """A node, its disk and its state machine, which survives crashes as far as the commit index on
+    the disk.
+    """
 
     def __init__(self, config: Config, chance: random.Random) -> None:
         self.config, self.chance = config, chance
@@ -75,7 +78,9 @@ class Network:
             self.event()
 
     def event(self) -> None:
-        """A message arrives or is lost, a node ticks, gets a proposal, does its work, is cut off from the others, or crashes."""
+        """A message arrives or is lost, a node ticks, gets a proposal, does its work, is cut off
+        from the others, or crashes.
+        """
         draw, host = self.chance.random(), self.chance.choice(list(self.hosts.values()))
         if draw < 0.5 and self.flying:
             self.deliver()
@@ -139,7 +144,8 @@ class Network:
         if ready.committed is not None:
             if ready.committed.first_slot != len(host.applied) + 1:
                 raise Unsafe(
-                    f"node {host.config.id} applies slot {ready.committed.first_slot} after {len(host.applied)}"
+                    f"node {host.config.id} applies slot {ready.committed.first_slot} after "
+                    f"{len(host.applied)}"
                 )
             host.applied += ready.committed.commands
             self.compare(host, ready.committed.first_slot)
@@ -147,12 +153,15 @@ class Network:
             self.answered += 1
             if read.read_index < self.reads[read.context]:
                 raise Unsafe(
-                    f"{read.context!r} may be answered from slot {read.read_index}; {self.reads[read.context]} was chosen before"
+                    f"{read.context!r} may be answered from slot {read.read_index}; "
+                    f"{self.reads[read.context]} was chosen before"
                 )
         host.node.advance()
 
     def count(self, host: Host, written: Ready) -> None:
-        """Votes choose once a quorum has written them; a slot has one choice, and it was proposed."""
+        """Votes choose once a quorum has written them; a slot has one choice, and it
+        was proposed.
+        """
         for run in written.votes:
             for slot, command in enumerate(run.commands, run.first_slot):
                 voters = self.votes.setdefault((slot, run.ballot, command), set())
@@ -162,7 +171,8 @@ class Network:
                     and self.chosen.setdefault(slot, command) != command
                 ):
                     raise Unsafe(
-                        f"agreement: {self.chosen[slot]!r} and {command!r} are chosen in slot {slot}"
+                        f"agreement: {self.chosen[slot]!r} and {command!r} are chosen in "
+                        f"slot {slot}"
                     )
                 if command not in self.proposed:
                     raise Unsafe(f"validity: nobody proposed {command!r}")
@@ -172,11 +182,14 @@ class Network:
         for slot in range(first_slot, len(host.applied) + 1):
             if self.chosen.get(slot) != host.applied[slot - 1]:
                 raise Unsafe(
-                    f"node {host.config.id} applies {host.applied[slot - 1]!r} in slot {slot}, where {self.chosen.get(slot)!r} is chosen"
+                    f"node {host.config.id} applies {host.applied[slot - 1]!r} in slot {slot}, "
+                    f"where {self.chosen.get(slot)!r} is chosen"
                 )
 
     def heal(self) -> None:
-        """No more trouble and no new clients: everybody applies the same log, and one more command."""
+        """No more trouble and no new clients: everybody applies the same log, and one
+        more command.
+        """
         self.trouble = False
         last = b"last command"
         for _ in range(60):
@@ -215,7 +228,10 @@ def well(size: int = 3, **settings: int) -> Network:
 
 
 def settle(network: Network, without: tuple[int, ...] = ()) -> list[Message]:
-    """Do all work and deliver all messages, in order; messages from and to some nodes are lost. Answers with what was delivered."""
+    """Do all work and deliver all messages, in order; messages from and to some nodes are lost.
+
+    Answers with what was delivered.
+    """
     delivered: list[Message] = []
     while True:
         for host in network.hosts.values():

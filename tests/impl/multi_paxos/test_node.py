@@ -1,4 +1,6 @@
-"""A node by itself and in a well-behaved cluster: what Multi-Paxos promises, the caller's duties, and what is refused."""
+"""A node by itself and in a well-behaved cluster: what Multi-Paxos promises, the caller's duties,
+and what is refused.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Agreement and progress on hostile networks with torn writes; and mistakes in the nodes, each of which such runs find."""
+"""Agreement and progress on hostile networks with torn writes; and mistakes in the nodes, each of
+which such runs find.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Single-Decree Paxos on a hostile network: one seed, one run.
 
-Messages are lost, duplicated and reordered; nodes crash and come back with what they had persisted. What is chosen is counted
-here from the votes that were sent, not by the learners under test.
+Messages are lost, duplicated and reordered; nodes crash and come back with what they had persisted.
+What is chosen is counted here from the votes that were sent, not by the learners under test.
 """
 
 from __future__ import annotations

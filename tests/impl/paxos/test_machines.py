@@ -1,4 +1,6 @@
-"""The machines one by one: what the paper asks of each, the caller's duties, and what each refuses."""
+"""The machines one by one: what the paper asks of each, the caller's duties, and what
+each refuses.
+"""
 
 from __future__ import annotations
 

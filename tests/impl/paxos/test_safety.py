@@ -1,4 +1,6 @@
-"""Agreement, validity and stability on hostile networks; and mistakes in the machines, each of which such runs find."""
+"""Agreement, validity and stability on hostile networks; and mistakes in the machines, each of
+which such runs find.
+"""
 
 from __future__ import annotations
 

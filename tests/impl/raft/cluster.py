@@ -1,4 +1,6 @@
-"""A cluster in memory whose network and crashes a test controls; it does the caller's duties to the letter."""
+"""A cluster in memory whose network and crashes a test controls; it does the caller's duties to the
+letter.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,9 @@ from impl.raft.messages import Message
 
 
 class Cluster:
-    """Nodes 1..n; messages wait in `network` until they are delivered, and those over a link in `cut` are lost."""
+    """Nodes 1..n; messages wait in `network` until they are delivered, and those over a link in
+    `cut` are lost.
+    """
 
     def __init__(
         self, size: int = 3, seed: int = 0, tracer: Tracer | None = None, **settings: object
@@ -69,7 +73,10 @@ class Cluster:
         self.reads[n] += ready.read_states
 
     def deliver(self, wanted: Callable[[Message], bool] = lambda m: True) -> int:
-        """Deliver the waiting messages that are wanted, in order; the others go on waiting. How many there were."""
+        """Deliver the waiting messages that are wanted, in order; the others go on waiting.
+
+        How many there were.
+        """
         now = [m for m in self.network if wanted(m)]
         self.network = [m for m in self.network if not wanted(m)]
         for m in now:

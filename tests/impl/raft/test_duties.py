@@ -1,4 +1,6 @@
-"""The caller's duties, one by one, as the package's docstring numbers them: what each rests on, and what breaking it leads to."""
+"""The caller's duties, one by one, as the package's docstring numbers them: what each rests on, and
+what breaking it leads to.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Who stands for election, who votes, who wins; section numbers are the paper's, those of the dissertation have a D."""
+"""Who stands for election, who votes, who wins; section numbers are the paper's, those of the
+dissertation have a D.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +58,9 @@ def test_a_vote_does_not_count_twice():
 
 
 def test_a_denial_of_a_late_request_takes_no_vote_back():
-    """The voter has granted its vote in this term, and then hears of an earlier one: its denial carries the term of the vote."""
+    """The voter has granted its vote in this term, and then hears of an earlier one: its denial
+    carries the term of the vote.
+    """
     node, storage = node_with_log([], size=5, pre_vote=False)
     for _ in range(node.timeout):
         node.tick()

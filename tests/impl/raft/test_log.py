@@ -1,4 +1,6 @@
-"""The log: an unstable tail over storage, against a plain list; what is handed out never changes; nothing grows with its length."""
+"""The log: an unstable tail over storage, against a plain list; what is handed out never changes;
+nothing grows with its length.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Random runs on a network that loses, duplicates and reorders, with crashes, partitions and compaction: safety at every step."""
+"""Random runs on a network that loses, duplicates and reorders, with crashes, partitions and
+compaction: safety at every step.
+"""
 
 from __future__ import annotations
 
@@ -138,5 +140,6 @@ def recover(c: Watched) -> None:
             c.check_logs()
             return
     raise AssertionError(
-        f"no recovery: {[(n.role, n.current_term, n.commit_index, n.log.last_index) for n in c.nodes.values()]}"
+        "no recovery: "
+        f"{[(n.role, n.current_term, n.commit_index, n.log.last_index) for n in c.nodes.values()]}"
     )

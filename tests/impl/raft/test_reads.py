@@ -65,7 +65,9 @@ def test_a_read_that_comes_after_the_call_awaits_the_next_round():
 
 
 def test_a_new_leader_waits_for_the_entry_that_opens_its_term():
-    """It may not know yet that entries of earlier terms are committed, and must not answer without them."""
+    """It may not know yet that entries of earlier terms are committed, and must not answer without
+    them.
+    """
     c = Cluster()
     c.elect(1).propose(b"a")
     c.settle()
@@ -125,7 +127,9 @@ def test_a_refused_call_confirms_the_leader_all_the_same():
 
 
 def test_a_call_of_an_earlier_term_confirms_nothing_in_a_later_one():
-    """A node leads terms 1 and 2; a follower, already in term 2, hears of a round of term 1, and its refusal reaches the leader of term 2."""
+    """A node leads terms 1 and 2; a follower, already in term 2, hears of a round of term 1, and
+    its refusal reaches the leader of term 2.
+    """
     c = Cluster()
     c.elect(1).read(b"in term 1")
     (late,) = [m for m in c.work(1).messages if m.receiver == 2]

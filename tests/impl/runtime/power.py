@@ -1,6 +1,9 @@
-"""Stands for `os` in the runtime's file layer. It knows what a power loss could leave, and it can fail.
+"""Stands for `os` in the runtime's file layer.
 
-Without a sync, any sectors of a file may be old, and any changes of the folder's names may be missing.
+It knows what a power loss could leave, and it can fail.
+
+Without a sync, any sectors of a file may be old, and any changes of the folder's names may be
+missing.
 """
 
 import errno

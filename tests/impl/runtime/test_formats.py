@@ -1,4 +1,7 @@
-"""Version 1 of the folder, the backup and the frames. Never write these samples anew: add others."""
+"""Version 1 of the folder, the backup and the frames.
+
+Never write these samples anew: add others.
+"""
 
 import json
 from pathlib import Path

@@ -258,7 +258,8 @@ from examples.counter import Counter
 from ionian import BlockingReplica
 def work():
     threading.main_thread().join()
-    with BlockingReplica(Counter(), members={1: sys.argv[1]}, folder=sys.argv[2] + "/1", timeout=120) as replica:
+    with BlockingReplica(Counter(), members={1: sys.argv[1]}, folder=sys.argv[2] + "/1", \
+timeout=120) as replica:
         replica.submit(5)
         replica.backup(sys.argv[2] + "/backup")
         print(replica.snapshot())

@@ -1,4 +1,7 @@
-"""Bugs that other Rafts have had, planted in the runtime's source. The scenarios of the other tests find each."""
+"""Bugs that other Rafts have had, planted in the runtime's source.
+
+The scenarios of the other tests find each.
+"""
 
 import inspect
 import textwrap
@@ -30,7 +33,8 @@ BUGS = {
     "the committed index is saved before the received snapshot": (
         Transfers._store,
         "await in_thread(writer.finish)",
-        "log = self._log; log.sync = lambda: (Log.sync(log), log.snapshot_index and (vars(log).pop('sync'), writer.finish()))\n"
+        "log = self._log; log.sync = lambda: (Log.sync(log), log.snapshot_index and "
+        "(vars(log).pop('sync'), writer.finish()))\n"
         "    writer._file.close = lambda: None",
         follower_loses_power,
         "is missing",

@@ -1,4 +1,6 @@
-"""The loop is closed: histories of correct clusters under faults are linearizable, those of clusters with a planted bug are not."""
+"""The loop is closed: histories of correct clusters under faults are linearizable, those of
+clusters with a planted bug are not.
+"""
 
 from __future__ import annotations
 
@@ -192,7 +194,9 @@ def test_a_planted_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
 
 
 def elections_after_outages(seed: int) -> Simulation:
-    """All hosts come back at once and stand for election at about the same time, while one of them crashes again and again."""
+    """All hosts come back at once and stand for election at about the same time, while one of them
+    crashes again and again.
+    """
     outages = range(200_000, 6 * SECOND, 200_000)
     faults = [Crash(at, at + 500, (1, 2, 3)) for at in outages]
     faults += [

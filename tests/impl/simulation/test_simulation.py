@@ -1,4 +1,6 @@
-"""A run: one seed replays it exactly, time is exact, faults do what they say, clients tell the truth."""
+"""A run: one seed replays it exactly, time is exact, faults do what they say, clients tell the
+truth.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +80,9 @@ EXACT = SimulatedCluster(link=Link(Constant(1_000)), disk=Constant(300))
 
 
 def test_without_jitter_a_commit_takes_exactly_a_round_trip_and_a_write():
-    """The leader's own write is over before the first answer comes (dissertation, section 10.2.1)."""
+    """The leader's own write is over before the first answer comes (dissertation,
+    section 10.2.1).
+    """
     run = Recorded(
         EXACT, Workload(object="kv", clients=1, reads=0, link=Constant(0), think=Constant(20_000))
     )

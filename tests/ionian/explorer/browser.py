@@ -1,4 +1,7 @@
-"""What a reader does in the browser. Each function returns when the next page has loaded, so no test depends on how fast the machine is."""
+"""What a reader does in the browser.
+
+Each function returns when the next page has loaded, so no test depends on how fast the machine is.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +44,10 @@ def upload(page: Any, server: str, file: Path) -> None:
 
 
 def look(page: Any, picture: str = "", height: int = 720) -> None:
-    """Check that a page fits a phone and a laptop. If IONIAN_PICTURES names a folder, save its picture there."""
+    """Check that a page fits a phone and a laptop.
+
+    If IONIAN_PICTURES names a folder, save its picture there.
+    """
     if picture and (folder := os.environ.get("IONIAN_PICTURES")):
         page.mouse.move(0, 0)
         page.screenshot(

@@ -70,7 +70,10 @@ def chromium() -> Iterator[Any]:
 
 @pytest.fixture
 def page(chromium: Any, request: pytest.FixtureRequest) -> Iterator[Any]:
-    """A new window. The test fails if a page reports an error or asks another server for anything."""
+    """A new window.
+
+    The test fails if a page reports an error or asks another server for anything.
+    """
     context = chromium.new_context(**getattr(request, "param", {}))
     window = context.new_page()
     window.set_default_timeout(PATIENCE)

@@ -1,4 +1,7 @@
-"""A lock with a lease, and a store that refuses writes with an old token. `draw` shows how a spec adds its own picture to the explorer."""
+"""A lock with a lease, and a store that refuses writes with an old token.
+
+`draw` shows how a spec adds its own picture to the explorer.
+"""
 
 from __future__ import annotations
 
@@ -126,7 +129,11 @@ def draw(state: FencedLock) -> str:
     """The clients on a line of tokens, and the fence that keeps old tokens out."""
     fence = f'<rect width="{110 * int(state.fence)}" height="100%" fill="var(--bad-paper)"/>'
     clients = (
-        f'<text x="{110 * int(state.token[c]) + 8}" y="{20 * row}">{c}: token {state.token[c]}</text>'
+        f'<text x="{110 * int(state.token[c]) + 8}" y="{20 * row}">{c}: '
+        f"token {state.token[c]}</text>"
         for row, c in enumerate(Client, 1)
     )
-    return f'Tokens in the red area are too old.<svg width="100%" height="{20 * len(Client) + 10}" fill="currentColor">{fence}{"".join(clients)}</svg>'
+    return (
+        f'Tokens in the red area are too old.<svg width="100%" height="{20 * len(Client) + 10}" '
+        f'fill="currentColor">{fence}{"".join(clients)}</svg>'
+    )

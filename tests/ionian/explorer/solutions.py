@@ -1,4 +1,7 @@
-"""The steps that solve each level of the game. Those of levels with a rule are possible only without it."""
+"""The steps that solve each level of the game.
+
+Those of levels with a rule are possible only without it.
+"""
 
 from __future__ import annotations
 

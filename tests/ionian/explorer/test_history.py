@@ -1,4 +1,6 @@
-"""Histories as lanes: the drawing keeps the order of events, shows the faults, and marks the response that does not fit."""
+"""Histories as lanes: the drawing keeps the order of events, shows the faults, and marks the
+response that does not fit.
+"""
 
 from __future__ import annotations
 

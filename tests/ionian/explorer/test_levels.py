@@ -41,7 +41,9 @@ def test_a_level_is_done_by_its_solution_and_by_no_step_before(number: int) -> N
 def done_after(
     behaviours: Behaviours, address: Address, task: Task, solution: list[str]
 ) -> int | None:
-    """The number of steps after which the task is done; None if a step is not possible, or if they do not lead there."""
+    """The number of steps after which the task is done; None if a step is not possible, or if they
+    do not lead there.
+    """
     assert not view(behaviours, address, task)["done"]
     for number, caption in enumerate(solution, start=1):
         try:
@@ -59,7 +61,9 @@ def done_after(
     "number", [1, *(pytest.param(number, marks=pytest.mark.long) for number in (2, 3, 5))]
 )
 def test_a_dead_end_is_named_exactly_if_the_goal_is_out_of_reach(number: int) -> None:
-    """In the levels about elections, leaders stay silent here: their messages only end candidacies, as restarts do."""
+    """In the levels about elections, leaders stay silent here: their messages only end candidacies,
+    as restarts do.
+    """
     task = Game(Raft()).task(number)
     protocol = Raft(task.level.scope, without=(task.rule,) if task.rule else ())
     goal = next(prop for prop in Raft.ir.properties if prop.name == task.level.goal)

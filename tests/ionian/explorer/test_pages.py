@@ -161,7 +161,9 @@ def test_nothing_is_wider_than_the_window(raft: str, page: Any) -> None:
 
 @pytest.mark.long
 def test_a_step_shows_within_100_ms(raft: str, page: Any) -> None:
-    """Along random runs in the default scope: the processor time of the server, and of the page's thread up to the next frame."""
+    """Along random runs in the default scope: the processor time of the server, and of the page's
+    thread up to the next frame.
+    """
     server = next(child for child in psutil.Process().children() if "play" in child.cmdline())
     page.goto(raft)
     tools = page.context.new_cdp_session(page)

@@ -1,4 +1,6 @@
-"""The game and the search in a browser: a level is finished, a rule is broken, Figure 8 is found."""
+"""The game and the search in a browser: a level is finished, a rule is broken, Figure 8
+is found.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Runs of implementations: each step stands beside the event that caused it, the divergence is marked, and the reader can branch off."""
+"""Runs of implementations: each step stands beside the event that caused it, the divergence is
+marked, and the reader can branch off.
+"""
 
 from __future__ import annotations
 

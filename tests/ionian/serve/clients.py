@@ -1,4 +1,7 @@
-"""Clients for the tests. Their messages are those of the package aetcd, so they judge Ionian's own."""
+"""Clients for the tests.
+
+Their messages are those of the package aetcd, so they judge Ionian's own.
+"""
 
 import os
 import queue

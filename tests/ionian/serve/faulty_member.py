@@ -1,6 +1,8 @@
-"""A member for `ionian run raft --real`: a whole server, with a gRPC client beside it that takes the run's calls.
+"""A member for `ionian run raft --real`: a whole server, with a gRPC client beside it that takes
+the run's calls.
 
-The client also watches all keys, and appends each event to a file. After a kill, it goes on at the next revision.
+The client also watches all keys, and appends each event to a file. After a kill, it goes on at the
+next revision.
 """
 
 import asyncio

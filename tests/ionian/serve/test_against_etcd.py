@@ -1,4 +1,6 @@
-"""Hypothesis sends the same requests to etcd and to Ionian. Answers, revisions, events and errors must be equal.
+"""Hypothesis sends the same requests to etcd and to Ionian.
+
+Answers, revisions, events and errors must be equal.
 
 Responses are compared on the wire: the same fields, equally often, in the same order.
 The fields in `OWN_VALUES` and the remaining time of a lease must be present, but may differ.
@@ -35,7 +37,10 @@ UNORDERED = ("keys", "leases", "members")
 
 
 class Pair:
-    """etcd and Ionian. They keep their state from one example to the next, and so their revisions stay equal."""
+    """etcd and Ionian.
+
+    They keep their state from one example to the next, and so their revisions stay equal.
+    """
 
     def __init__(self, nodes, clients):
         self.nodes = nodes

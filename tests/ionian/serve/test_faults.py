@@ -1,4 +1,6 @@
-"""The servers under the faults of `ionian run raft --real`: kills, outages, pauses, partitions and replaced members."""
+"""The servers under the faults of `ionian run raft --real`: kills, outages, pauses, partitions and
+replaced members.
+"""
 
 import json
 import sys
@@ -12,7 +14,10 @@ from ionian.cli import run_real
 
 
 def run(plan, root, monkeypatch, bug="pass"):
-    program = f"import asyncio, tests.ionian.serve.faulty_member as member; {bug}; asyncio.run(member.main())"
+    program = (
+        f"import asyncio, tests.ionian.serve.faulty_member as member; {bug}; "
+        "asyncio.run(member.main())"
+    )
     monkeypatch.setattr(processes, "PROGRAM", (sys.executable, "-c", program))
     return run_real._run(plan, root, lambda _: None)
 
@@ -67,6 +72,9 @@ def test_stale_reads_are_found(tmp_path, monkeypatch):
 
 @pytest.mark.long
 def test_a_gap_is_found(tmp_path, monkeypatch):
-    bug = "from ionian.serve.services.watchers import Watcher as W; wants = W.wants; W.wants = lambda w, c, p: wants(w, c, p) and c.revisions[p] != 3"
+    bug = (
+        "from ionian.serve.services.watchers import Watcher as W; wants = W.wants; "
+        "W.wants = lambda w, c, p: wants(w, c, p) and c.revisions[p] != 3"
+    )
     with pytest.raises(AssertionError, match="has a gap"):
         check_watches(run(Plan(seconds=0, faults=("crash",)), tmp_path, monkeypatch, bug))

@@ -33,7 +33,8 @@ pytestmark = [
     ),
 ]
 
-# PostgreSQL refuses root. Python may lie in root's own folder, so the other user keeps the right to read.
+# PostgreSQL refuses root. Python may lie in root's own folder, so the other user keeps the right to
+# read.
 IS_ROOT = os.geteuid() == 0
 NOBODY = pwd.getpwnam("nobody")
 AS_NOBODY = [

@@ -91,7 +91,8 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
             "has no PEM certificate",
         ),
         (
-            "--cert-file cert.pem --key-file key.pem --trusted-ca-file ca.pem --listen-client-urls https://127.0.0.1:1 --listen-client-http-urls http://127.0.0.1:2",
+            "--cert-file cert.pem --key-file key.pem --trusted-ca-file ca.pem --listen-client-urls "
+            "https://127.0.0.1:1 --listen-client-http-urls http://127.0.0.1:2",
             "would serve clients without a certificate",
         ),
         ("--client-cert-auth", "needs --trusted-ca-file"),
@@ -274,7 +275,10 @@ def test_tls_with_client_certificates(pems):
         with opener.open(f"https://{node.http}/health", timeout=PATIENCE) as response:
             return response.read()
 
-    flags = f"--cert-file cert.pem --key-file key.pem --trusted-ca-file ca.pem --client-cert-auth {PEER_TLS}"
+    flags = (
+        "--cert-file cert.pem --key-file key.pem --trusted-ca-file ca.pem "
+        f"--client-cert-auth {PEER_TLS}"
+    )
     with Cluster(IONIAN, pems, 0, *flags.split()) as cluster:
         nodes = [cluster.add(), cluster.add()]
         founders = ",".join(f"{node.name}=https://{node.peer}" for node in nodes)

@@ -1,4 +1,6 @@
-"""Watchers at moments that a client cannot choose: the store is changed directly, with no replica between."""
+"""Watchers at moments that a client cannot choose: the store is changed directly, with no replica
+between.
+"""
 
 import asyncio
 from contextlib import asynccontextmanager

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import ast
 
-_WORDS = """items diff keys values new cls tag index count name value type state row out at last head tail
-entries number size hash id np range list set map min_ _hash _values _data _ x x_1 x_2 each compared i j k s t
-changeable select store ite distinct true false let forall exists div mod some none has length next vars
-Init Next Spec IF EXCEPT DOMAIN größe π x_ x__1 defined uint64 counts table words kept mask where send"""
+_WORDS = """items diff keys values new cls tag index count name value type state row out at last
+head tail
+entries number size hash id np range list set map min_ _hash _values _data _ x x_1 x_2 each compared
+i j k s t
+changeable select store ite distinct true false let forall exists div mod some none has length next
+vars
+Init Next Spec IF EXCEPT DOMAIN größe π x_ x__1 defined uint64 counts table words kept mask where
+send"""
 WORDS = _WORDS.split()
 ONLY_VARIABLES = [
     "_names",
@@ -22,14 +26,18 @@ ONLY_VARIABLES = [
     "after",
     "self",
 ]
-_CLASSES = """Int Bool Real Array String List Self State Step Nat Some Unit Type Row Entry Record Tuple
+_CLASSES = """Int Bool Real Array String List Self State Step Nat Some Unit Type Row Entry Record
+Tuple
 Größe _Hidden N Init Vars Sender Receiver Slot"""
 CLASSES = _CLASSES.split()
 _KEPT = {"self", "after", "init", "net", "order", "on"}
 
 
 def rename(tree: ast.Module, chance, share: float) -> dict[str, str]:
-    """Rename a share of the names in place. Returns the new names of classes and of their members."""
+    """Rename a share of the names in place.
+
+    Returns the new names of classes and of their members.
+    """
     classes = [node for node in tree.body if isinstance(node, ast.ClassDef)]
     members = [item for cls in classes for item in cls.body]
     declared = [item for item in members if isinstance(item, ast.AnnAssign)]

@@ -1,4 +1,7 @@
-"""Python's ways of writing the same class. Most leave a harmless decoy where a reader of the text would look."""
+"""Python's ways of writing the same class.
+
+Most leave a harmless decoy where a reader of the text would look.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ def _lines(text):
 
 
 class Styles:
-    """Rewrites the class P of a module. Each style takes one action or invariant that no other has taken."""
+    """Rewrites the class P of a module.
+
+    Each style takes one action or invariant that no other has taken.
+    """
 
     def __init__(self, tree: ast.Module, chance) -> None:
         self.tree, self.chance = tree, chance
@@ -130,7 +136,8 @@ class Styles:
 
     def class_twice(self, method):
         body = _lines(
-            "on: bool\ndef init(self) -> None: self.on = True\n@action\ndef idle(self) -> None: pass"
+            "on: bool\ndef init(self) -> None: self.on = True\n@action\n"
+            "def idle(self) -> None: pass"
         )
         self.above.append(self._class("P(Protocol)", body + self._decoy(method)))
 

@@ -1,4 +1,7 @@
-"""Runs the engines on a case. AssertionError if one contradicts the oracle, or if a witness has to step in."""
+"""Runs the engines on a case.
+
+AssertionError if one contradicts the oracle, or if a witness has to step in.
+"""
 
 from __future__ import annotations
 
@@ -115,7 +118,8 @@ def bounded(case: Case) -> str:
 
 
 def induction(case: Case) -> str:
-    # Whether a counterexample to induction is reachable does not matter here, and takes a whole search.
+    # Whether a counterexample to induction is reachable does not matter here, and takes a whole
+    # search.
     with mock.patch(
         "model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")
     ):
@@ -129,7 +133,10 @@ class Open(Exception):
 
 
 def unbounded(case: Case) -> str:
-    """`prove`, in this process, until an obligation stays open. The one that CPython refutes comes first."""
+    """`prove`, in this process, until an obligation stays open.
+
+    The one that CPython refutes comes first.
+    """
     false = None
     if case.refuted:
         false = Obligation(

@@ -59,7 +59,10 @@ class Oracle:
         return frame
 
     def arguments(self, name, state):
-        """All tuples of arguments. A record may be any member of a set: the action's guard picks."""
+        """All tuples of arguments.
+
+        A record may be any member of a set: the action's guard picks.
+        """
         if name not in self._domains:
             method = getattr(self.cls, name)
             types = [
@@ -138,7 +141,10 @@ class Oracle:
         return getattr(self.frame(state), name)(*arguments)
 
     def refutation(self, graph, name, on_step) -> Edge | None:
-        """The first step at which a property is false. Raises one of UNDEFINED if it has no value."""
+        """The first step at which a property is false.
+
+        Raises one of UNDEFINED if it has no value.
+        """
         found, seen = None, set()
         for edge in graph.edges:
             key = (edge.before, edge.after) if on_step else edge.after

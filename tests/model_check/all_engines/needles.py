@@ -1,4 +1,6 @@
-"""Writes an invariant that is false in one state, and in its permutations: an engine must find exactly this."""
+"""Writes an invariant that is false in one state, and in its permutations: an engine must find
+exactly this.
+"""
 
 from __future__ import annotations
 

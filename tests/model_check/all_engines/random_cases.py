@@ -39,7 +39,10 @@ _EFFORT = {"messages": 2500, "liveness": 1000, "switches": 800}
 
 @dataclass
 class Case:
-    """`refuted` is the step at which the property `claim` fails. All other safety properties hold in `graph`."""
+    """`refuted` is the step at which the property `claim` fails.
+
+    All other safety properties hold in `graph`.
+    """
 
     seed: int
     family: str
@@ -127,10 +130,14 @@ class Draft:
         sizes = {sort_option(sort.__name__): size for sort, size in context.sizes.items()}
         sizes |= {name: int(value) for name, value in context.constants.items()}
         self.append(
-            f"P.order = ({''.join(f'{sort.__name__}, ' for sort in context.sizes if sort is not ChannelSlot)})",
+            "P.order = "
+            f"({''.join(f'{sort.__name__}, ' for sort in context.sizes if sort is not ChannelSlot)}"
+            ")",
             "from spec.language.protocol import refresh",
             "refresh(P)",
-            f"P.default_scope = Scope(**{{name: {sizes}[name] for name in (*P.scope_names(), *dict(P.ir.switches))}})",
+            "P.default_scope = "
+            f"Scope(**{{name: {sizes}[name] for name in (*P.scope_names(), *dict(P.ir.switches))}}"
+            ")",
             f"# The removed rules: {sorted(context.without)}",
         )
         case.protocol = cls(
@@ -203,7 +210,10 @@ class Draft:
 
 
 def make_case(seed: int, folder: Path) -> Case:
-    """The case of a seed. A spec that is refused only for its names or its style raises SpecError."""
+    """The case of a seed.
+
+    A spec that is refused only for its names or its style raises SpecError.
+    """
     for attempt in range(100):
         try:
             return Draft(seed, attempt, folder).finish()

@@ -12,7 +12,10 @@ EMPTINESS = ("(not {})", "bool({})", "(len({}) == 0)", "(0 < len({}))", "(len({}
 
 
 class Idioms(Generator):
-    """A mixin for the other generators. Its tables have a row for each term of the largest scope."""
+    """A mixin for the other generators.
+
+    Its tables have a row for each term of the largest scope.
+    """
 
     lists_terms = True
     """Whether fixed values may list terms, and maps colours. `prove` refuses both."""
@@ -115,7 +118,8 @@ class Idioms(Generator):
         ]
         ways += [("({}, {}) in LINKS", TERM)] * 2 * self.lists_terms
         text, kind = self.pick(ways)
-        return f"({text.format(*(self.expr(kind, depth, named=True) for _ in range(text.count('{}'))))})"
+        parts = [self.expr(kind, depth, named=True) for _ in range(text.count("{}"))]
+        return f"({text.format(*parts)})"
 
     def through_fixed(self, depth):
         one, other = self.name("x"), self.name("x")
@@ -138,7 +142,10 @@ class Idioms(Generator):
         return f"enabled({', '.join([f'{self.scene.reads}.{name}', *arguments])})"
 
     def action(self, i):
-        """`enabled` also asks about other actions. The language refuses some, and so their specs."""
+        """`enabled` also asks about other actions.
+
+        The language refuses some, and so their specs.
+        """
         lines = super().action(i)
         if not self.loose and self.odds(30):
             self.asked.append((f"act_{i}", []))
@@ -180,7 +187,10 @@ def with_tables(text: str, chance) -> str:
         (a, b) for a in range(3) for b in range(3) if chance.random() < (0.9 if a >= b else 0.3)
     ]
     jumps = [f"Clock({chance.randrange(2)})" for _ in range(3)]
-    fixed = f"HEEDED = set({pairs})\nLATE = {{1, {chance.choice([0, 2])}}}\nJUMPS = [{', '.join(jumps)}]\n"
+    fixed = (
+        f"HEEDED = set({pairs})\nLATE = {{1, {chance.choice([0, 2])}}}\n"
+        f"JUMPS = [{', '.join(jumps)}]\n"
+    )
     text = text.replace("class P(", f"{fixed}\nclass P(")
     text = re.sub(r"m\.at >=? self\.clock\[n\]", "(m.at, self.clock[n]) in HEEDED", text)
     if chance.random() < 0.4:

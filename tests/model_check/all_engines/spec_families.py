@@ -93,7 +93,8 @@ class Wide(Counting, Claiming):
         number, other = self.count_of(depth - 1), self.count_of(depth - 1)
         sign = self.pick(COMPARISONS)
         ways = [
-            f"({self.expr(TERM, 0, named=True)} {sign} {self.pick(['2', '3', '4', '64', 'BELOW'])})",
+            f"({self.expr(TERM, 0, named=True)} {sign} "
+            f"{self.pick(['2', '3', '4', '64', 'BELOW'])})",
             f"({number} in (0, {other}, max(int(x0) for x0 in Term)))",
             f"((-{number} + BELOW) {self.pick(['//', '%'])} 3 {sign} {other})",
             f"({number} * {2 ** self.pick([8, 31, 62])} * 4 {sign} {other})",
@@ -173,7 +174,10 @@ class Switched(Provable):
         ]
 
     def classes(self):
-        test = "def decides(whole: Group, part: Set[Node]) -> bool: return is_majority(part, whole.voters)"
+        test = (
+            "def decides(whole: Group, part: Set[Node]) -> bool: return is_majority(part, "
+            "whole.voters)"
+        )
         return [*super().classes(), "@configuration", "class Group:", "    voters: Set[Node]", test]
 
 
@@ -194,7 +198,10 @@ _READS_OF_MESSAGES = (
 
 
 def messengers(chance):
-    """Nodes with sets of messages, for the reductions. Some actions only send, some look at all messages."""
+    """Nodes with sets of messages, for the reductions.
+
+    Some actions only send, some look at all messages.
+    """
     text = re.sub("import .*", "import *", random_messengers.protocol(chance)).replace(
         "Messengers", "P"
     )

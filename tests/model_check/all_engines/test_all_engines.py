@@ -1,4 +1,7 @@
-"""Random specs: whatever CPython refutes, no engine calls green. `compare_engines.py` runs more seeds."""
+"""Random specs: whatever CPython refutes, no engine calls green.
+
+`compare_engines.py` runs more seeds.
+"""
 
 from __future__ import annotations
 

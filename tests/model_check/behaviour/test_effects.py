@@ -1,4 +1,7 @@
-"""A step of the spec changes only one node and the messages. The refinement check relies on this."""
+"""A step of the spec changes only one node and the messages.
+
+The refinement check relies on this.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,8 @@ def test_every_variable_is_compared_or_only_enables_steps():
         "log",
         *MESSAGES,
     }
-    # What a candidate or a leader knows of others. The spec takes in each message that arrives, so it knows at least what the node knows.
+    # What a candidate or a leader knows of others. The spec takes in each message that arrives, so
+    # it knows at least what the node knows.
     knowledge = {"votes_granted", "next_index", "match_index", "counted"}
     assert compared | knowledge == {v.name for v in SPEC.variables if v.kind != "history"}
 

@@ -169,11 +169,13 @@ def test_data_of_another_type_are_refused(data):
         ("[]", "not a trace that Ionian wrote"),
         ('{"vars": [], "states": []}', "not a trace that Ionian wrote"),
         (
-            '{"#meta": {"ionian": {"spec": "paxos", "scope": {"a": 0.5}, "without": [], "quorums": {}, "property": ""}}, "states": [{}]}',
+            '{"#meta": {"ionian": {"spec": "paxos", "scope": {"a": 0.5}, "without": [], "quorums": '
+            '{}, "property": ""}}, "states": [{}]}',
             "whole number",
         ),
         (
-            '{"#meta": {"ionian": {"spec": "paxos", "scope": {}, "without": [], "quorums": {}, "property": ""}}, "states": []}',
+            '{"#meta": {"ionian": {"spec": "paxos", "scope": {}, "without": [], "quorums": '
+            '{}, "property": ""}}, "states": []}',
             "at least one state",
         ),
     ],

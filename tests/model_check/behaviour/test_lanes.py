@@ -1,4 +1,6 @@
-"""Counterexamples in lanes: one line a step, for the shipped protocols and for a user's own; and the step at which a removed rule was needed."""
+"""Counterexamples in lanes: one line a step, for the shipped protocols and for a user's own; and
+the step at which a removed rule was needed.
+"""
 
 from __future__ import annotations
 
@@ -63,7 +65,8 @@ class Lock(Protocol):
     @invariant
     def alone(self) -> bool:
         """At most one is inside."""
-        return all(p == q for p in Process for q in Process if self.place[p] == Place.INSIDE and self.place[q] == Place.INSIDE)
+        return all(p == q for p in Process for q in Process if self.place[p] == Place.INSIDE and \
+self.place[q] == Place.INSIDE)
 '''
 
 
@@ -97,7 +100,9 @@ def test_raft_reads_like_the_paper() -> None:
 
 
 def test_each_client_request_has_a_value_of_its_own() -> None:
-    """The search has one value. The run has two, so that it shows which write was committed, and which one replaces it."""
+    """The search has one value. The run has two, so that it shows which write was committed, and
+    which one replaces it.
+    """
     (result,) = [
         run_experiment(Raft, e).result
         for e in EXPERIMENTS["Raft"]
@@ -134,7 +139,8 @@ def test_a_run_that_needs_equal_values_stays_as_it_was_found(load_spec) -> None:
     text = text.replace("self.holder = None", "self.holder = None\n        self.written = Set()")
     text = text.replace("enter(self, p: Process)", "enter(self, p: Process, v: Value)").replace(
         "self.holder = p",
-        "require(all(w == v for w in self.written))\n        self.written |= {v}\n        self.holder = p",
+        "require(all(w == v for w in self.written))\n        self.written |= {v}\n"
+        "        self.holder = p",
     )
     protocol = load_spec(text).Lock(Scope(process=2, value=1))
     result = check(protocol, engine="interpreter")
@@ -155,13 +161,16 @@ def test_a_note_says_which_condition_the_rule_checks_in_the_words_of_the_spec() 
     assert result.trace is not None
     assert result.trace.origin.protocol is not None
     assert rule_notes(result.trace.origin.protocol, result.trace) == {
-        9: "voted_for[n3] = None, no VoteReply, because this is false: the candidate's log is at least as up to date as n3's"
+        9: "voted_for[n3] = None, no VoteReply, because this is false: "
+        "the candidate's log is at least as up to date as n3's"
         " (m.last_log_term = 0, last_term(n3) = 1, m.last_log_index = 0, log[n3].last = 1)"
     }
 
 
 def test_equal_commands_of_two_terms_are_told_apart() -> None:
-    """`ionian check` keeps to the values that the user allows. Then the report says how the two entries differ."""
+    """`ionian check` keeps to the values that the user allows. Then the report says how the two
+    entries differ.
+    """
     values = (
         ("self.log[n][i]", "Entry(term=1, value=v1)"),
         ("self.committed[i]", "Entry(term=2, value=v1)"),
@@ -202,7 +211,9 @@ def test_a_message_leads_back_to_the_step_that_sent_it() -> None:
 
 
 def test_a_protocol_without_captions_is_shown_by_its_calls_and_variables(load_spec) -> None:
-    """Enumerations speak for themselves, other variables appear once they have changed; what belongs to no process stands beside the call."""
+    """Enumerations speak for themselves, other variables appear once they have changed; what
+    belongs to no process stands beside the call.
+    """
     protocol = load_spec(LOCK).Lock()
     trace = check(protocol, engine="interpreter").trace
     assert trace is not None
@@ -245,7 +256,9 @@ def test_a_narrow_terminal_shows_each_step_with_its_own_node() -> None:
 
 @pytest.mark.parametrize("protocol", [Raft, Paxos], ids=lambda p: p.__name__)
 def test_each_counterexample_shows_where_its_rule_was_needed(protocol: type[Protocol]) -> None:
-    """Were there no such step, the protocol with the rule would take the same steps, and be violated, too."""
+    """Were there no such step, the protocol with the rule would take the same steps, and be
+    violated, too.
+    """
     for experiment in EXPERIMENTS[protocol.__name__]:
         if (
             experiment.quorums

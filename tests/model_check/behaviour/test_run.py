@@ -222,8 +222,10 @@ def test_an_undefined_step_is_an_error_of_the_spec(load_spec):
         "from spec.language import *\n"
         "class Level(Ordered):\n    '''A height.'''\n"
         "class Odd(Protocol):\n    '''Odd.'''\n    level: Level\n    seen: Set[Level]\n"
-        "    def init(self) -> None:\n        '''Zero.'''\n        self.level = Level(0)\n        self.seen = Set()\n"
-        "    @action\n    def down(self) -> None:\n        '''Down.'''\n        self.seen |= {self.level}\n        self.level = self.level - 1\n"
+        "    def init(self) -> None:\n        '''Zero.'''\n        self.level = Level(0)\n"
+        "        self.seen = Set()\n"
+        "    @action\n    def down(self) -> None:\n        '''Down.'''\n"
+        "        self.seen |= {self.level}\n        self.level = self.level - 1\n"
     )
     run = Run(module.Odd(Scope(level=2)))
     with pytest.raises(
@@ -265,7 +267,9 @@ def test_an_action_property_is_asked_of_each_step():
 
 
 def test_the_cost_of_a_step_does_not_grow_with_the_state():
-    """The same steps with 10 and with 10,000 entries and messages: the fastest of many, so that other work does not count."""
+    """The same steps with 10 and with 10,000 entries and messages: the fastest of many, so that
+    other work does not count.
+    """
 
     def fastest(run: Run, start: int) -> float:
         best = 1.0

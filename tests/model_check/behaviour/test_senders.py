@@ -1,4 +1,6 @@
-"""A message from a channel is linked to the step that sent it, also among equal messages and after faults."""
+"""A message from a channel is linked to the step that sent it, also among equal messages and after
+faults.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""What the results of all engines have in common: the keys of `--json`, and the exit status for a verdict."""
+"""What the results of all engines have in common: the keys of `--json`, and the exit status for a
+verdict.
+"""
 
 from __future__ import annotations
 
@@ -29,34 +31,41 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             lambda protocol: check(protocol, engine="interpreter"),
             BROKEN,
             "ignored vacuous needs_history scope_ends endless_ends "
-            "engine symmetry eager bounds properties distinct_states generated_states depth compile_seconds memory collision_chance"
-            " property explanation trace coverage witnesses warnings search cover objection not_checked untested_rules unjudged hidden audited_states",
+            "engine symmetry eager bounds properties distinct_states generated_states depth "
+            "compile_seconds memory collision_chance"
+            " property explanation trace coverage witnesses warnings search cover objection "
+            "not_checked untested_rules unjudged hidden audited_states",
             id="check",
         ),
         pytest.param(
             lambda protocol: refine(protocol, Consensus, engine="interpreter"),
             SMALL,
-            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth compile_seconds trace images ignored warnings"
+            "abstract mapping engine symmetry eager max_depth distinct_states transitions depth "
+            "compile_seconds trace images ignored warnings"
             " cover objection hidden audited_states",
             id="refine",
         ),
         pytest.param(
             lambda protocol: simulate(protocol, engine="interpreter"),
             BROKEN,
-            "engine seed walks steps distinct_states compile_seconds property explanation trace coverage witnesses"
-            " taken never_taken never_reached warnings uniform properties not_checked objection audited_states",
+            "engine seed walks steps distinct_states compile_seconds property explanation trace "
+            "coverage witnesses"
+            " taken never_taken never_reached warnings uniform properties not_checked objection "
+            "audited_states",
             id="simulate",
         ),
         pytest.param(
             lambda protocol: bmc(protocol, 2),
             BROKEN,
-            "engine max_depth depth bounds symmetry property explanation trace depth_seconds clauses properties not_checked cross_check objection",
+            "engine max_depth depth bounds symmetry property explanation trace depth_seconds "
+            "clauses properties not_checked cross_check objection",
             id="bmc",
         ),
         pytest.param(
             induct,
             BROKEN,
-            "engine k goals counterexample_to_induction violation bounded not_checked cross_check objection",
+            "engine k goals counterexample_to_induction violation bounded not_checked "
+            "cross_check objection",
             id="induct",
         ),
     ],

@@ -1,7 +1,9 @@
-"""The finite encoding against the interpreter, on one state at a time: steps and properties, in two ways.
+"""The finite encoding against the interpreter, on one state at a time: steps and properties, in two
+ways.
 
-*Folded*: the state is constant, each action is run with constant arguments, and everything folds to constants.
-*Solved*: the state is arbitrary but required to equal the given one, and the solver lists all steps and decides all properties.
+*Folded*: the state is constant, each action is run with constant arguments, and everything folds to
+constants. *Solved*: the state is arbitrary but required to equal the given one, and the solver
+lists all steps and decides all properties.
 """
 
 from __future__ import annotations
@@ -27,7 +29,9 @@ from spec.language import Protocol, SpecError, State, Step, ir
 
 UNDEFINED = "undefined"
 MOST_MEMBERS = 4
-"""Slots of a large set in an arbitrary state; `random_state` puts at most three members into a set."""
+"""Slots of a large set in an arbitrary state; `random_state` puts at most three members into
+a set.
+"""
 
 
 def of_interpreter(protocol: Protocol, state: State, step: Step) -> State | str | None:
@@ -145,7 +149,9 @@ class Solved:
         return found
 
     def value(self, prop: ir.Property, after: State | None) -> bool | str:
-        """A property's value: the solver says which of its values is possible, and exactly one must be."""
+        """A property's value: the solver says which of its values is possible, and exactly one must
+        be.
+        """
         holds, undefined = self.encoder.holds(
             prop, self.state, None if after is None else self.encoder.domains.state(after)
         )
@@ -185,7 +191,9 @@ def agree_solved(
 def random_case(
     chance: random.Random, loose: bool, folder: Path, counting: bool = False
 ) -> tuple[Protocol, list[State]] | None:
-    """A random protocol at a random small scope with random rules removed, an initial state and arbitrary ones; None where the language refuses it."""
+    """A random protocol at a random small scope with random rules removed, an initial state and
+    arbitrary ones; None where the language refuses it.
+    """
     try:
         cls = load((Counting if counting else Generator)(chance, loose).protocol(), folder).P
     except SpecError:

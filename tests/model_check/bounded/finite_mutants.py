@@ -1,4 +1,6 @@
-"""Ways to break the finite encoding, one construct each: the agreement tests must catch every one."""
+"""Ways to break the finite encoding, one construct each: the agreement tests must catch
+every one.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The finite encoding means what the interpreter does: steps and properties of reachable and arbitrary states."""
+"""The finite encoding means what the interpreter does: steps and properties of reachable and
+arbitrary states.
+"""
 
 from __future__ import annotations
 
@@ -228,7 +230,9 @@ def is_caught(name: str, folder: Path, count: int = 400) -> bool:
 
 
 def test_a_wrong_order_of_evaluation_is_caught(tmp_path: Path) -> None:
-    """The parser once stored `a > b` as `b < a`, and `bmc` said HOLDS for specs in error. The default number of random protocols shows it."""
+    """The parser once stored `a > b` as `b < a`, and `bmc` said HOLDS for specs in error. The
+    default number of random protocols shows it.
+    """
     assert is_caught(mutants.ORDER, tmp_path, FOLDED)
 
 

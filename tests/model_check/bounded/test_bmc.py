@@ -1,4 +1,6 @@
-"""Bounded model checking finds what exhaustive checking finds: the same properties, by counterexamples of the same length."""
+"""Bounded model checking finds what exhaustive checking finds: the same properties, by
+counterexamples of the same length.
+"""
 
 from __future__ import annotations
 
@@ -185,7 +187,8 @@ UNDEFINED = '''"""A field of None."""
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, require
+from spec.language import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, \
+require
 
 
 class Node(Sort):
@@ -311,7 +314,11 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert "VIOLATED  agreement after 2 steps, the fewest from the start" in capsys.readouterr().out
     found = json.loads(json_file.read_text())
     assert {k: found[k] for k in ("spec", "scope", "engine", "verdict", "depth", "property")} == {
-        "spec": "consensus", "scope": {"value": 2}, "engine": "bmc", "verdict": "violated", "depth": 2, "property": "agreement",
+        "spec": (
+"consensus"
+), "scope": {"value": 2}, "engine": "bmc", "verdict": "violated", "depth": 2, "property": (
+"agreement"
+),
     }  # fmt: skip
     assert len(found["trace"]) == 3
     assert len(found["depth_seconds"]) == 3

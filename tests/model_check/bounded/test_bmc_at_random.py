@@ -1,4 +1,6 @@
-"""Bounded model checking of random protocols against the interpreter's exhaustive search: the same verdicts and witnesses, at the same depths."""
+"""Bounded model checking of random protocols against the interpreter's exhaustive search: the same
+verdicts and witnesses, at the same depths.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +28,9 @@ DEPTH = 3
 def first_reached(
     protocol: Protocol, witness: ir.Property, constraints: tuple[str, ...]
 ) -> int | None:
-    """The depth at which a witness is first reached: where its negation, taken for a property, is first violated."""
+    """The depth at which a witness is first reached: where its negation, taken for a property, is
+    first violated.
+    """
     negated = replace(witness, body=ir.Not(type=witness.body.type, operand=witness.body))
     search = engine._Search(protocol, DEPTH, constraints, (negated,), None, None)
     for depth in range(DEPTH + 1):

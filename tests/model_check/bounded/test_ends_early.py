@@ -1,4 +1,7 @@
-"""What ends a check or a proof early: Ctrl-C at a terminal, a lack of memory. What was covered so far is reported, and no process is left behind."""
+"""What ends a check or a proof early: Ctrl-C at a terminal, a lack of memory.
+
+What was covered so far is reported, and no process is left behind.
+"""
 
 from __future__ import annotations
 
@@ -84,7 +87,8 @@ def test_even_while_the_packages_are_imported() -> None:
         [
             sys.executable,
             "-c",
-            f"import sys\nfrom ionian import __main__ as ionian\n{pressed}\nsys.meta_path.insert(0, Pressed)\nionian.main()",
+            f"import sys\nfrom ionian import __main__ as ionian\n{pressed}\n"
+            "sys.meta_path.insert(0, Pressed)\nionian.main()",
         ],
         cwd=ROOT,
         capture_output=True,

@@ -1,7 +1,8 @@
-"""Figure 8 of the Raft paper, with Z3: a majority holds an entry of an earlier term, and a later leader does not have it.
+"""Figure 8 of the Raft paper, with Z3: a majority holds an entry of an earlier term, and a later
+leader does not have it.
 
-Four elections lie between the initial state and the violation, too many to unroll. So the search begins where the figure
-does, at (c); and induction needs no way to it at all.
+Four elections lie between the initial state and the violation, too many to unroll. So the search
+begins where the figure does, at (c); and induction needs no way to it at all.
 """
 
 from __future__ import annotations
@@ -25,10 +26,12 @@ RULE = "commit only entries of the current term"
 SCOPE = Scope(node=3, term=4, index=1, value=1)
 UNTIL_A_MAJORITY_HOLDS_IT = """
     append_entries(n=n1, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=1, prev_log_term=1, entries=[after 1], leader_commit=0))
+    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=1, \
+prev_log_term=1, entries=[after 1], leader_commit=0))
     handle_append_reply(n=n1, m=AppendReply(term=3, follower=n3, success=False, match_index=0))
     append_entries(n=n1, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=0, prev_log_term=0, entries=[1: Entry(term=1, value=v1)], leader_commit=0))
+    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=0, \
+prev_log_term=0, entries=[1: Entry(term=1, value=v1)], leader_commit=0))
     handle_append_reply(n=n1, m=AppendReply(term=3, follower=n3, success=True, match_index=1))
 """
 """n1 brings its entry of term 1 to n3: the figure's state (c)."""
@@ -52,14 +55,18 @@ def test_the_page_begins_at_these_steps() -> None:
 
 @pytest.mark.slow
 def test_with_the_rule_nothing_is_violated_from_there() -> None:
-    """Without it, leader completeness is, after 6 steps: `docs/check.md` shows them, and its test runs the command."""
+    """Without it, leader completeness is, after 6 steps: `docs/check.md` shows them, and its test
+    runs the command.
+    """
     protocol = Raft(SCOPE)
     assert bmc(protocol, 6, start=behaviour(protocol)).verdict == "holds"
 
 
 @pytest.mark.long
 def test_induction_finds_the_step_at_once() -> None:
-    """A state that satisfies every lemma of the proof, and in it a leader that commits an entry of an earlier term because a majority holds it."""
+    """A state that satisfies every lemma of the proof, and in it a leader that commits an entry of
+    an earlier term because a majority holds it.
+    """
     removed = frozenset({RaftProof.rule_named(RULE)})
     found = SmallClusters(RaftProof, removed).find(
         Obligation("advance_commit", "commit_points_are_justified"), 60.0

@@ -1,4 +1,6 @@
-"""Induction at a finite scope: what is inductive, and what a counterexample to induction is called."""
+"""Induction at a finite scope: what is inductive, and what a counterexample to induction
+is called.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +33,9 @@ SMALL_PAXOS = Paxos(Scope(acceptor=3, ballot=2, value=2))
 
 
 def inductive_by_hand(protocol: Protocol, states: list) -> dict[str, bool]:
-    """For each property, whether no step from any of the given states in which all invariants hold fails it: by CPython, one state at a time."""
+    """For each property, whether no step from any of the given states in which all invariants hold
+    fails it: by CPython, one state at a time.
+    """
     invariants = protocol.ir.of_kind("invariant")
     found = {p.name: True for p in (*invariants, *protocol.ir.of_kind("action_property"))}
     for state in states:
@@ -137,7 +141,9 @@ class NothingChosen(Consensus):
 
 
 def test_a_lemma_makes_it_inductive() -> None:
-    """Consensus without its rule, and the lemma that nothing is chosen: not true, but enough for agreement."""
+    """Consensus without its rule, and the lemma that nothing is chosen: not true, but enough for
+    agreement.
+    """
     found = induct(NothingChosen(Scope(value=2), without=("choose only once",)))
     words = {name: word for name, (word, _) in found.goals.items()}
     assert words["agreement"] == "inductive"
@@ -194,7 +200,9 @@ def test_an_interrupted_search_for_the_first_state_is_said(monkeypatch: pytest.M
 
 
 def test_more_steps_are_harder_to_falsify() -> None:
-    """With k = 2 the base case covers one step, and two different states in a row satisfy everything."""
+    """With k = 2 the base case covers one step, and two different states in a row satisfy
+    everything.
+    """
     found = induct(SMALL_PAXOS, k=2, properties=("agreement",))
     assert found.verdict == "inconclusive"
     cti = found.counterexample
@@ -321,8 +329,8 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert run(["induct", "paxos", "--ballots", "2", "--json", str(file)]) == 3
     shown = capsys.readouterr().out
     assert (
-        "Counterexample to induction: a step from some state, perhaps not a reachable one\n   0  a state that satisfies all invariants"
-        in shown
+        "Counterexample to induction: a step from some state, perhaps not a reachable one\n"
+        "   0  a state that satisfies all invariants" in shown
     )
     assert "State 0 is not reachable at this scope, so this is not a violation" in " ".join(
         shown.split()

@@ -217,7 +217,10 @@ def test_violated_with_a_trace_that_ends_in_the_violation(violated):
 
 def test_json_has_the_keys_that_others_read(violated):
     data = json.loads(json.dumps(violated.to_json()))
-    wanted = "spec scope engine symmetry without verdict distinct_states generated_states depth seconds compile_seconds property trace coverage witnesses"
+    wanted = (
+        "spec scope engine symmetry without verdict distinct_states generated_states depth seconds "
+        "compile_seconds property trace coverage witnesses"
+    )
     assert set(wanted.split()) <= set(data)
     assert data["spec"] == "paxos"
     assert data["scope"] == {"acceptor": 3, "ballot": 2, "value": 2}
@@ -410,7 +413,10 @@ def test_assert_holds_passes_or_prints_the_counterexample():
 def test_a_verdict_names_what_the_scope_made_impossible():
     """With one level, nothing can rise."""
     small = check(Rising(Scope(level=1)), engine="interpreter")
-    wanted = "never possible in this scope: rise (raise --levels); never reached: at_the_top (raise --levels)"
+    wanted = (
+        "never possible in this scope: rise (raise --levels); never reached: "
+        "at_the_top (raise --levels)"
+    )
     assert f"; but {wanted}" in " ".join(text_of(small).split())
     assert "but never" not in text_of(check(Rising(Scope(level=2)), engine="interpreter"))
 
@@ -461,10 +467,13 @@ def test_simulation_without_a_violation_says_no_more_than_that():
 @pytest.mark.slow
 def test_results_do_not_depend_on_the_hash_seed():
     program = (
-        "import json; from ionian import check, simulate; from spec.paxos import Paxos; from spec.language import Scope\n"
+        "import json; from ionian import check, simulate; from spec.paxos import Paxos; "
+        "from spec.language import Scope\n"
         "p = Paxos(Scope(acceptor=3, ballot=2, value=2), without=('adopt',))\n"
-        "results = [check(p, engine='interpreter', symmetry=True).to_json(), simulate(p, engine='interpreter', seed=3, walks=20).to_json()]\n"
-        "[r.pop(measured, None) for r in results for measured in ('seconds', 'memory')]; print(json.dumps(results))"
+        "results = [check(p, engine='interpreter', symmetry=True).to_json(), simulate(p, "
+        "engine='interpreter', seed=3, walks=20).to_json()]\n"
+        "[r.pop(measured, None) for r in results for measured in ('seconds', 'memory')]; "
+        "print(json.dumps(results))"
     )
     outputs = set()
     for seed in ("1", "77"):

@@ -1,4 +1,6 @@
-"""Deadlocks: found by all engines, and told apart from ends that are meant and from ends of the scope."""
+"""Deadlocks: found by all engines, and told apart from ends that are meant and from ends of the
+scope.
+"""
 
 from __future__ import annotations
 

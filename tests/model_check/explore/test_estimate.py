@@ -48,7 +48,8 @@ def test_a_limit_of_depth_ends_the_growth() -> None:
 def test_the_progress_line_has_states_time_and_disk() -> None:
     line = progress_line(Progress(12, 10**6, 10**7, 2.0, 0, 1000, "", (10**8, 10**9))).plain
     assert line.endswith(
-        "expecting 100,000,000 to 1,000,000,000 states in all, 3 min to 33 min; --save needs 1.6 GB to 16.0 GB of disk"
+        "expecting 100,000,000 to 1,000,000,000 states in all, 3 min to 33 min; "
+        "--save needs 1.6 GB to 16.0 GB of disk"
     )
 
 

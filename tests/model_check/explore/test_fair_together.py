@@ -107,7 +107,8 @@ def test_unfair_takes_out_each_entry_with_the_action(load_spec):
         ('("left or rihgt",)', "`rihgt` names no action; did you mean `right`?"),
         (
             '("left | right",)',
-            '`left | right` names no action; write "action", "action(parameter)" or "one_action or another"',
+            '`left | right` names no action; write "action", "action(parameter)" or "one_action '
+            'or another"',
         ),
         ('(("left", "right"),)', 'with the comma, or ("one_action or another",)'),
         ('("left(n) or right",)', "`left(n) or right` names different parameters in its actions"),

@@ -1,4 +1,6 @@
-"""The reference explorer: counts known from elsewhere, the order of its search, symmetry, limits, undefined expressions."""
+"""The reference explorer: counts known from elsewhere, the order of its search, symmetry, limits,
+undefined expressions.
+"""
 
 import pytest
 
@@ -226,7 +228,8 @@ def test_symmetry_is_refused_where_quorums_tell_members_apart():
 
 def test_first_violation_in_the_order_of_the_search_and_its_level_finished():
     outcome = explore(counters(), Options())
-    # From (1, 0), in order: up(c1), up(c2), which violates never_both_top, reset(c1), which violates never_down.
+    # From (1, 0), in order: up(c1), up(c2), which violates never_both_top, reset(c1), which
+    # violates never_down.
     assert outcome.violation.property == "never_both_top"
     trace = replay_path(counters(), outcome.violation.path)
     assert [str(step) for step, _ in trace.steps] == ["up(c=c1)", "up(c=c2)"]
@@ -330,8 +333,8 @@ def test_undefined_expressions_name_step_place_and_state():
     assert "require(self.top[c] < x)" in text
     assert text.startswith("tests/model_check/explore/test_interpreter.py:")
     assert (
-        "a value in it is None; first check that it `is not None`\nin a state with\n  top = {c1: None}"
-        in text
+        "a value in it is None; first check that it `is not None`\nin a state with\n"
+        "  top = {c1: None}" in text
     )
 
 

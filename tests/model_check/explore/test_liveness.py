@@ -1,4 +1,6 @@
-"""What must happen in the end: the search for fair loops against a naive one, both engines, and the two shipped specs."""
+"""What must happen in the end: the search for fair loops against a naive one, both engines, and the
+two shipped specs.
+"""
 
 from __future__ import annotations
 

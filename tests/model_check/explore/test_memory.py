@@ -1,4 +1,7 @@
-"""The memory limit binds: the whole process, with Python and the compiler, stays below it. Figures are kept when it ends a search."""
+"""The memory limit binds: the whole process, with Python and the compiler, stays below it.
+
+Figures are kept when it ends a search.
+"""
 
 from __future__ import annotations
 
@@ -18,12 +21,16 @@ MB = 1_000_000
 
 @pytest.fixture(autouse=True)
 def optimized(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The optimizer takes its memory at the first call, not at a moment that depends on the machine's speed."""
+    """The optimizer takes its memory at the first call, not at a moment that depends on the
+    machine's speed.
+    """
     monkeypatch.setenv("IONIAN_PROGRAM", "optimized")
 
 
 def in_new_process(program: str) -> Any:
-    """What a program prints as JSON; it has the greatest memory of its process so far as `most()`."""
+    """What a program prints as JSON; it has the greatest memory of its process so far
+    as `most()`.
+    """
     done = subprocess.run(
         [sys.executable, "-c", f"import json\n{MOST}\n{program}"],
         cwd=Path(__file__).parents[3],
@@ -38,9 +45,11 @@ SEARCH = """
 from model_check.explore.check import check
 from spec.language import Scope
 from spec.paxos import Paxos
-found = check(Paxos(Scope(acceptor=3, ballot=4, value=2)), engine="{engine}", workers={workers}, max_memory={limit})
+found = check(Paxos(Scope(acceptor=3, ballot=4, value=2)), engine="{engine}", workers={workers}, \
+max_memory={limit})
 new = sum(c.new for c in found.coverage.values())
-print(json.dumps({{"most": most(), "memory": found.memory, "stopped": found.stopped, "states": found.distinct_states, "new": new}}))
+print(json.dumps({{"most": most(), "memory": found.memory, "stopped": found.stopped, \
+"states": found.distinct_states, "new": new}}))
 """
 
 
@@ -69,7 +78,8 @@ table.room_for(1 << 14)  # the compiler needs memory too
 table.shard_size = 1 << 23
 table.places = engine.Places(table.shard_size)
 engine.PIECE = piece = 1 << 16
-for low in range(0, table.shard_size, piece):  # in pieces, so that no large array but the table has existed
+for low in range(0, table.shard_size, piece):  # in pieces, \
+so that no large array but the table has existed
     table.prints[low : low + piece] = np.arange(low, low + piece, dtype=np.uint64) << np.uint64(41)
 table.prints[::8] = 0
 table.count = int(np.count_nonzero(table.prints))
@@ -77,7 +87,8 @@ held = most()
 marks = table.prints[1::800].copy()
 table.room_for(1, lambda work: work(0))
 after = most()
-assert np.array_equal(np.sort(table.prints[table.prints != 0])[::700], marks) and np.count_nonzero(table.prints) == table.count
+assert np.array_equal(np.sort(table.prints[table.prints != 0])[::700], \
+marks) and np.count_nonzero(table.prints) == table.count
 print(json.dumps([held, after]))
 """)
     table = 8 << 23

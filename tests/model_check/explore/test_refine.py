@@ -1,4 +1,6 @@
-"""Refinement on every transition: the shipped mappings hold, a removed rule breaks one, both engines agree."""
+"""Refinement on every transition: the shipped mappings hold, a removed rule breaks one, both
+engines agree.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +90,9 @@ def test_wrong_options_are_one_message(options: dict[str, Any], message: str) ->
 def test_a_refused_step_is_written_and_replayed(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Replaying shows it again; cut off before the refused step, the trace is an allowed behaviour."""
+    """Replaying shows it again; cut off before the refused step, the trace is an
+    allowed behaviour.
+    """
     file = tmp_path / "refused.itf.json"
     broken = ["--without", "keep the promise", "--ballots", "2", "--engine", "interpreter"]
     assert run(["refine", "paxos", "voting", *broken, "--symmetry"]) == 1

@@ -1,4 +1,6 @@
-"""Each rule's removal is caught, at the scope of its experiment and with the length that the README shows."""
+"""Each rule's removal is caught, at the scope of its experiment and with the length that the README
+shows.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +90,8 @@ def test_the_command_writes_json_and_knows_its_rules(
     )
     out = capsys.readouterr().out
     assert out.startswith(
-        "choose only once: breaks agreement in 2 steps\n  ionian break consensus --rule choose-only-once\n"
+        "choose only once: breaks agreement in 2 steps\n"
+        "  ionian break consensus --rule choose-only-once\n"
     )
     assert run(shlex.split(out.splitlines()[1])[1:]) == 0
     assert "VIOLATED  agreement after 2 steps" in capsys.readouterr().out
@@ -146,7 +149,9 @@ def test_a_protocol_without_rules_is_refused(capsys: pytest.CaptureFixture[str])
 def test_a_small_spec_needs_no_compiler_and_no_docstrings(
     load_spec, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """The shown command repeats the engine; a property without a docstring is not listed with an empty meaning."""
+    """The shown command repeats the engine; a property without a docstring is not listed with an
+    empty meaning.
+    """
     text = '''
 from spec.language import Protocol, Scope, Set, Sort, action, invariant, require
 

@@ -1,4 +1,6 @@
-"""Linearizability by the definition: every choice of unknown operations, every order, no cleverness."""
+"""Linearizability by the definition: every choice of unknown operations, every order, no
+cleverness.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +21,9 @@ def is_linearizable(operations: Sequence[Operation], model: Model) -> bool:
 
 
 def _orders(operations: Sequence[Operation]) -> Iterator[tuple[Operation, ...]]:
-    """All sequences with every finished operation, any of the unknown ones, in the order of real time."""
+    """All sequences with every finished operation, any of the unknown ones, in the order of real
+    time.
+    """
     finished = [o for o in operations if o.outcome == "ok"]
     unknown = [o for o in operations if o.outcome == "unknown"]
     for count in range(len(unknown) + 1):
@@ -46,7 +50,9 @@ def _explains(order: Sequence[Operation], model: Model) -> bool:
 
 
 def until(operations: Sequence[Operation], last: Operation, *, included: bool) -> list[Operation]:
-    """What had been seen when an operation returned: what returned later is unknown; so is the operation itself unless it is included."""
+    """What had been seen when an operation returned: what returned later is unknown; so is the
+    operation itself unless it is included.
+    """
     assert last.returned is not None
     seen = [o for o in operations if o.key == last.key and o.invoked <= last.returned]
     ends = {id(o): o.returned for o in seen if o.outcome == "ok" and o.returned is not None}

@@ -1,4 +1,6 @@
-"""Histories made for tests: scripted, or recorded from an object that is atomic by construction and then falsified."""
+"""Histories made for tests: scripted, or recorded from an object that is atomic by construction and
+then falsified.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +47,9 @@ def history(*operations: Operation) -> History:
 
 @st.composite
 def histories(draw: st.DrawFn, model: Model) -> list[Operation]:
-    """At most six operations on few values and one or two keys; times tie now and then, outcomes are right or wrong."""
+    """At most six operations on few values and one or two keys; times tie now and then, outcomes
+    are right or wrong.
+    """
     values = [0, 1, 2] if model.name == "register" else ["", "a", "b"]
     value = st.sampled_from(values)
     result = st.sampled_from(
@@ -108,7 +112,9 @@ def record(
     crashes: float = 0.0,
     seed: int = 0,
 ) -> History:
-    """A linearizable history: each operation takes effect at one moment between its two events, or crashes before or after it."""
+    """A linearizable history: each operation takes effect at one moment between its two events, or
+    crashes before or after it.
+    """
     choose = random.Random(seed)
     values: dict[str | None, Value] = dict.fromkeys(keys, model.initial)
     waiting: dict[int, _Client] = {}
@@ -171,7 +177,9 @@ def effect(
 
 
 def with_stale_read(recorded: History, model: Model, at: float) -> History:
-    """A history in which one read returns what an earlier one of its key did: the last read that differs, before a fraction of the whole."""
+    """A history in which one read returns what an earlier one of its key did: the last read that
+    differs, before a fraction of the whole.
+    """
     operations = list(recorded.operations)
     finished = [
         i

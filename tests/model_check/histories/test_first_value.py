@@ -1,4 +1,6 @@
-"""Histories of a running system: the value of a key before its first operation is unknown, but it is one value."""
+"""Histories of a running system: the value of a key before its first operation is unknown, but it
+is one value.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The decoders: what they read, and one typed error, with file and line, for whatever they cannot."""
+"""The decoders: what they read, and one typed error, with file and line, for whatever
+they cannot.
+"""
 
 from __future__ import annotations
 
@@ -266,7 +268,10 @@ def test_edn() -> None:
 
 def test_times_may_be_texts(tmp_path: Path) -> None:
     """As logs have them: with a zone, or in UTC."""
-    line = '{{"client": 1, "operation": "write", "arguments": [1], "invoked": "{}", "returned": "{}", "outcome": "ok"}}\n'
+    line = (
+        '{{"client": 1, "operation": "write", "arguments": [1], "invoked": "{}", "returned": '
+        '"{}", "outcome": "ok"}}\n'
+    )
     (operation,) = read(
         tmp_path / "history",
         line.format("2026-12-01T10:30:00.125+01:00", "2026-12-01T09:30:00.250"),

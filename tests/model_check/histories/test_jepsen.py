@@ -31,7 +31,8 @@ SHAPES = {
     ),
     "jepsen.log": (
         "",
-        "2026-12-01 09:30:00,120{{GMT}}\tINFO\t[jepsen worker 0] jepsen.print: {p}\t:{t}\t:{f}\t{v}\n",
+        "2026-12-01 09:30:00,120{{GMT}}\tINFO\t[jepsen worker 0] jepsen.print: "
+        "{p}\t:{t}\t:{f}\t{v}\n",
         "",
     ),
 }

@@ -167,12 +167,16 @@ def test_floats_and_keywords_are_values(written, seen, status, tmp_path):
     assert (
         linearize(
             tmp_path,
-            f"0 :invoke :write {written}\n0 :ok :write {written}\n0 :invoke :read nil\n0 :ok :read {seen}\n",
+            f"0 :invoke :write {written}\n0 :ok :write {written}\n0 :invoke :read nil\n"
+            f"0 :ok :read {seen}\n",
         ).status
         == status
     )
     if ":" not in written and "M" not in written:
-        text = f"{json.dumps(op(1, 'write', [-7], 0))}\n{json.dumps(op(1, 'read', [], 2, result=-8))}\n"
+        text = (
+            f"{json.dumps(op(1, 'write', [-7], 0))}\n"
+            f"{json.dumps(op(1, 'read', [], 2, result=-8))}\n"
+        )
         assert linearize(tmp_path, text.replace("-7", written).replace("-8", seen)).status == status
 
 

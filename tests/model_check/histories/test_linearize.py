@@ -136,8 +136,8 @@ def test_a_good_verdict_says_what_it_covers(tmp_path, capsys) -> None:
     assert linearize(str(path)) == 0
     shown = " ".join(capsys.readouterr().out.split())
     assert (
-        "covered: 3 operations in 0.00 s; 1 had no reply, so both cases were allowed: effect or no effect"
-        in shown
+        "covered: 3 operations in 0.00 s; 1 had no reply, so both cases were allowed: "
+        "effect or no effect" in shown
     )
 
 
@@ -148,7 +148,8 @@ def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
     assert linearize(str(path)) == 0
     shown = " ".join(capsys.readouterr().out.split())
     assert shown.endswith(
-        'assumed: key "a" held "old" before the history began (client 1, line 1), and 1 other key had a value, too'
+        'assumed: key "a" held "old" before the history began (client 1, line 1), '
+        "and 1 other key had a value, too"
     )
     assert linearize(str(path), options=("--first-values", "empty")) == 1
     shown = " ".join(capsys.readouterr().out.split())
@@ -171,8 +172,8 @@ def test_an_unknown_first_value_is_explained(tmp_path, capsys) -> None:
     assert linearize(str(path)) == 1
     shown = " ".join(capsys.readouterr().out.split())
     assert (
-        'but the value was "(first value)". "(first value)" stands for what the key held before the history began.'
-        in shown
+        'but the value was "(first value)". "(first value)" stands for what the key held before '
+        "the history began." in shown
     )
 
 
@@ -181,13 +182,15 @@ def test_an_operation_with_another_name_is_translated(tmp_path, capsys) -> None:
     path.write_text(line(1, "acquire", ["me"], 1, True))
     assert linearize(str(path)) == 2
     assert (
-        'unknown operation "acquire"; the register model has read, write, cas. Record it as cas(null, owner) (docs/histories.md)'
-        in capsys.readouterr().err
+        'unknown operation "acquire"; the register model has read, write, cas. '
+        "Record it as cas(null, owner) (docs/histories.md)" in capsys.readouterr().err
     )
 
 
 def test_what_a_long_report_leaves_out(tmp_path, capsys) -> None:
-    """Many states and pending operations: the first are shown, the rest counted; hostile texts are printed as ASCII."""
+    """Many states and pending operations: the first are shown, the rest counted; hostile texts are
+    printed as ASCII.
+    """
     unknown = "".join(
         line(i, "write", [f"\u001b[31m{i}"], 1).replace('"ok"', '"unknown"') for i in range(20)
     )

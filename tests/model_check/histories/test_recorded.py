@@ -1,4 +1,6 @@
-"""Histories recorded by others: Jepsen's runs against etcd, and key-value runs; the data are not part of the repository."""
+"""Histories recorded by others: Jepsen's runs against etcd, and key-value runs; the data are not
+part of the repository.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,10 @@ from model_check.histories import MODELS, check_history, read_history
 
 FOLDERS = [parent / "shared" / "data" / "histories" for parent in Path(__file__).parents]
 DATA = next((folder for folder in FOLDERS if folder.is_dir()), None)
-HOW = "copy the test data of the checker porcupine into ../shared/data/histories: jepsen-etcd/etcd_*.log and kv/*.txt"
+HOW = (
+    "copy the test data of the checker porcupine into ../shared/data/histories: "
+    "jepsen-etcd/etcd_*.log and kv/*.txt"
+)
 pytestmark = pytest.mark.skipif(DATA is None, reason=HOW)
 
 ETCD = {

@@ -16,7 +16,10 @@ DATE = 1_796_117_400
 
 
 def random_lines(draw, model):
-    """A linearizable history on some keys, in seconds. In half of them, one read is then changed."""
+    """A linearizable history on some keys, in seconds.
+
+    In half of them, one read is then changed.
+    """
     call = register_call if model.name == "register" else key_value_call
     sizes = {"clients": draw.randint(1, 4), "operations": draw.randint(3, 14)}
     keys = ["x", "y", "z"][: draw.randint(1, 3)]

@@ -1,4 +1,6 @@
-"""The checker against the definition of linearizability, on small random histories; and altered checkers that this finds out."""
+"""The checker against the definition of linearizability, on small random histories; and altered
+checkers that this finds out.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +57,8 @@ def test_it_agrees_with_brute_force(model: Model) -> None:
     @settings(max_examples=500, suppress_health_check=list(HealthCheck))
     @given(histories(model))
     def agree(operations: list[Operation]) -> None:
-        # A read whose outcome is unknown says nothing; brute force would try it as if its result were known.
+        # A read whose outcome is unknown says nothing; brute force would try it as if its result
+        # were known.
         expected = is_linearizable(
             [o for o in happened(operations) if o.outcome == "ok" or o.function != model.read],
             model,
@@ -201,7 +204,9 @@ def _all_overwrite(original):
 
 
 class _CasTellsNothing(Register):
-    """Takes a write that nobody reads for idle, although a cas that did not swap tells where it was not."""
+    """Takes a write that nobody reads for idle, although a cas that did not swap tells where it was
+    not.
+    """
 
     def rules_out(self, operation: Operation) -> bool:
         return False
@@ -304,7 +309,9 @@ IDLE = {
         operation(2, 1, 5, "get", result="a"),
     ],
 }
-"""Linearizable: what is wrongly taken for idle, or put off, has to wait for a read, or goes before it."""
+"""Linearizable: what is wrongly taken for idle, or put off, has to wait for a read, or goes before
+it.
+"""
 
 
 @pytest.mark.parametrize("name", MUTANTS)
@@ -461,7 +468,9 @@ def test_many_crashes(seed: int) -> None:
 
 
 def crowded(count: int) -> list[Operation]:
-    """Concurrent writes of unlike values, and a read that no order explains: as many configurations as there are sets of them, for a cas tells values apart."""
+    """Concurrent writes of unlike values, and a read that no order explains: as many configurations
+    as there are sets of them, for a cas tells values apart.
+    """
     writes = [operation(i, 0, 100, "write", i) for i in range(count)]
     return [
         *writes,

@@ -41,12 +41,14 @@ OTHERS = '''
     @lemma("guesses")
     def one_vote_per_acceptor(self) -> bool:
         """False: an acceptor may vote in several ballots."""
-        return all(m.ballot == n.ballot for m in self.accepteds for n in self.accepteds if m.acceptor == n.acceptor)
+        return all(m.ballot == n.ballot for m in self.accepteds \
+for n in self.accepteds if m.acceptor == n.acceptor)
 
     @lemma("guesses")
     def votes_agree_with_last_votes(self) -> bool:
         """False in the same way."""
-        return all(self.was_cast(a, self.max_vote[a]) and not self.reaches(self.max_vote[a], m.ballot) for a in Acceptor for m in self.accepteds)
+        return all(self.was_cast(a, self.max_vote[a]) and not self.reaches(self.max_vote[a], \
+m.ballot) for a in Acceptor for m in self.accepteds)
 
     @lemma("guesses")
     def promises_without_votes(self) -> bool:
@@ -72,7 +74,10 @@ def without(load_spec: Load, deleted: tuple[str, ...]) -> type[Protocol]:
 
 def offering(load_spec: Load, proof: type[Protocol], methods: str) -> type[Protocol]:
     """A class of candidates for a proof."""
-    header = f"from spec.paxos import *\nfrom {proof.__module__} import *\nfrom {proof.__module__} import PaxosProof\nfrom spec.language import lemma\n"
+    header = (
+        f"from spec.paxos import *\nfrom {proof.__module__} import *\n"
+        f"from {proof.__module__} import PaxosProof\nfrom spec.language import lemma\n"
+    )
     offered: type[Protocol] = load_spec(
         f'{header}\n\nclass Candidates(PaxosProof):\n    """Candidates."""\n\n{methods}'
     ).Candidates
@@ -123,7 +128,8 @@ def test_what_is_suggested_is_a_proof_by_itself(load_spec: Load) -> None:
     found = suggest(proof, limits=PATIENT)
     assert found.complete, "the templates alone suffice"
     methods = "\n".join(
-        f'    @lemma("found")\n    def {name}(self) -> bool:\n        """Found."""\n        return {text}\n'
+        f'    @lemma("found")\n    def {name}(self) -> bool:\n        """Found."""\n'
+        f"        return {text}\n"
         for name, text in found.suggested.items()
     )
     whole = offering(load_spec, proof, methods)
@@ -169,6 +175,9 @@ def test_a_large_scope_is_explored_in_part_and_in_depth() -> None:
 def test_candidates_of_another_protocol_are_refused() -> None:
     with pytest.raises(
         SpecError,
-        match="Paxos has no property `promises_bind`; write the candidates as lemmas of a class derived from PaxosProof",
+        match=(
+            "Paxos has no property `promises_bind`; write the candidates as lemmas of a class "
+            "derived from PaxosProof"
+        ),
     ):
         suggest(PaxosProof, Paxos)

@@ -84,7 +84,10 @@ def test_a_large_spec_gets_what_the_candidates_prove(suggested, too_large):
         "self.asked |= {n}",
         "self.asked |= {n}\n        self.last = self.next\n        self.next = n",
     )
-    spec += "\n    @invariant\n    def last_has_asked(self) -> bool:\n        return self.last is None or self.last in self.asked\n"
+    spec += (
+        "\n    @invariant\n    def last_has_asked(self) -> bool:\n"
+        "        return self.last is None or self.last in self.asked\n"
+    )
     status, report = suggested(spec)
     assert status == 3
     assert "This is proved, but is not enough" in report

@@ -1,4 +1,6 @@
-"""`prove --suggest` with specs as users write them: odd names, switches, rich messages, mistakes."""
+"""`prove --suggest` with specs as users write them: odd names, switches, rich
+messages, mistakes.
+"""
 
 import re
 
@@ -238,7 +240,8 @@ def test_a_run_of_a_random_walk_loses_its_needless_steps(load_spec, claim):
 @pytest.mark.slow
 def test_a_wrong_step_is_found_before_the_slow_levels(load_spec):
     text = DESK.partition("    @invariant")[0] + (
-        "    @action_property\n    def idle(self, after: 'Desk') -> bool:\n        return after.served == self.served\n"
+        "    @action_property\n    def idle(self, after: 'Desk') -> bool:\n"
+        "        return after.served == self.served\n"
     )
     shown = []
     assert (
@@ -283,7 +286,8 @@ def test_a_conclusion_does_not_repeat_a_premise(load_spec):
     spec = load_spec(
         text.replace(
             "self.asked = Set()",
-            "self.asked = Set()\n        self.a = Seq.empty(Index)\n        self.b = Seq.empty(Index)",
+            "self.asked = Set()\n        self.a = Seq.empty(Index)\n"
+            "        self.b = Seq.empty(Index)",
         )
     ).Desk
     entries = [

@@ -1,4 +1,6 @@
-"""Ways to break the unbounded encoding, one construct each: the agreement tests must catch every one."""
+"""Ways to break the unbounded encoding, one construct each: the agreement tests must catch every
+one.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +29,9 @@ LONG_LOGS = Scope(node=2, term=1, index=2, value=1)
 
 @dataclasses.dataclass(frozen=True)
 class Mutant:
-    """A replacement of one method, whose mistake shows in the protocol's steps or properties, at a scope."""
+    """A replacement of one method, whose mistake shows in the protocol's steps or properties, at a
+    scope.
+    """
 
     owner: Any
     method: str
@@ -220,7 +224,8 @@ def _loop_runs_once(original: Any) -> Any:
 
         def entry(variable: str) -> Any:
             old = path.frame.state[variable]
-            # Only where the loop's key is of the sort of the action's first argument; other loops stay whole.
+            # Only where the loop's key is of the sort of the action's first argument; other loops
+            # stay whole.
             return lambda keys: choose(
                 same(keys[-1], own.term)
                 if keys[-1].sort() == own.term.sort()

@@ -1,8 +1,10 @@
-"""Finite states as structures of the unbounded encoding: its formulas evaluated in Python, without any solver.
+"""Finite states as structures of the unbounded encoding: its formulas evaluated in Python, without
+any solver.
 
-A `Structure` gives every function and relation of the encoding its meaning in one finite state (where a state says
-nothing, such as the content of None or an entry past the end, the meaning is drawn at random). `Formula` compiles a
-Z3 formula to Python. `Solutions` finds all values of a path's constants that make its facts true.
+A `Structure` gives every function and relation of the encoding its meaning in one finite state
+(where a state says nothing, such as the content of None or an entry past the end, the meaning is
+drawn at random). `Formula` compiles a Z3 formula to Python. `Solutions` finds all values of a
+path's constants that make its facts true.
 """
 
 from __future__ import annotations
@@ -80,7 +82,9 @@ def shapes_of(type_: Type) -> list[tuple[Shape, tuple[Type, ...]]]:
 
 
 class Structure:
-    """One state of a protocol at a scope; `records` are the elements of the sorts of interned records."""
+    """One state of a protocol at a scope; `records` are the elements of the sorts of interned
+    records.
+    """
 
     def __init__(
         self,
@@ -113,7 +117,9 @@ class Structure:
             self._define(variable.name, variable.value_type, len(variable.keys), read)
 
     def _types(self, protocol: Protocol) -> None:
-        """Enumerations, and the fields of interned records, wherever a variable's type mentions them."""
+        """Enumerations, and the fields of interned records, wherever a variable's type mentions
+        them.
+        """
         stack: list[Type] = [v.value_type for v in protocol.ir.variables]
         while stack:
             type_ = stack.pop()
@@ -171,7 +177,9 @@ class Structure:
                 self._define(f"{name}.entry", of, keys + 1, entry)
 
     def _define_scalar(self, name: str, type_: Type, keys: int, read: Callable[..., Any]) -> None:
-        """A value as a function, as a relation, and as the relation of what lies below it: the encoding has one of these."""
+        """A value as a function, as a relation, and as the relation of what lies below it: the
+        encoding has one of these.
+        """
         values: dict[tuple[Any, ...], Any] = {}
         sort = "Bool" if isinstance(type_, BoolType) else str(type_)
 
@@ -196,7 +204,9 @@ class Structure:
         return lambda *k: unflatten(of, list(shape), list(k[keys:])) in read(*k[:keys])
 
     def anything(self, name: str, sort: str) -> Any:
-        """The meaning of a constant: a variable without keys, or any element, the same whenever it is asked for."""
+        """The meaning of a constant: a variable without keys, or any element, the same whenever it
+        is asked for.
+        """
         if (name, 0) in self.functions:
             return self.functions[name, 0]()
         return self.constants.setdefault(name, self._chance.choice(self.domains[sort]))
@@ -210,7 +220,8 @@ class Formula:
         self.constants: dict[str, str] = {}
         self._fresh = itertools.count()
         source = self._source(term.as_ast(), [])
-        # Every name in the source is an index into F, D or c: nothing but the formula's own structure is executed.
+        # Every name in the source is an index into F, D or c: nothing but the formula's own
+        # structure is executed.
         self.evaluate: Callable[
             [Mapping[tuple[str, int], Any], Mapping[str, list[Any]], Mapping[str, Any]], Any
         ] = eval(f"lambda F, D, c: {source}")
@@ -221,7 +232,9 @@ class Formula:
         return self.evaluate(structure.functions, structure.domains, {**values, **known})
 
     def _source(self, ast: z3.Ast, bound: list[str]) -> str:
-        """By Z3's functions of C: its objects for terms would be a quarter of the time of all comparisons."""
+        """By Z3's functions of C: its objects for terms would be a quarter of the time of all
+        comparisons.
+        """
         context = self.term.ctx_ref()
         match z3.Z3_get_ast_kind(context, ast):
             case z3.Z3_VAR_AST:
@@ -232,11 +245,15 @@ class Formula:
                     for _ in range(z3.Z3_get_quantifier_num_bound(context, ast))
                 ]
                 loops = " ".join(
-                    f"for {n} in D[{_sort_name(context, z3.Z3_get_quantifier_bound_sort(context, ast, i))!r}]"
+                    f"for {n} in "
+                    f"D[{_sort_name(context, z3.Z3_get_quantifier_bound_sort(context, ast, i))!r}]"
                     for i, n in enumerate(names)
                 )
                 body = self._source(z3.Z3_get_quantifier_body(context, ast), [*bound, *names])
-                return f"{'all' if z3.Z3_is_quantifier_forall(context, ast) else 'any'}({body} {loops})"
+                return (
+                    f"{'all' if z3.Z3_is_quantifier_forall(context, ast) else 'any'}({body} "
+                    f"{loops})"
+                )
         declared = z3.Z3_get_app_decl(context, ast)
         parts = [
             self._source(z3.Z3_get_app_arg(context, ast, i), bound)
@@ -270,17 +287,23 @@ def _sort_name(context: z3.ContextObj, sort: z3.Sort) -> str:
 
 
 def conjuncts(fact: z3.BoolRef) -> list[z3.BoolRef]:
-    """A conjunction's parts, each of which may be tested as soon as its own constants have values."""
+    """A conjunction's parts, each of which may be tested as soon as its own constants
+    have values.
+    """
     return [p for c in fact.children() for p in conjuncts(c)] if z3.is_and(fact) else [fact]
 
 
 def is_witness(name: str) -> bool:
-    """Whether a constant was introduced by a path or goal (`n!12`), and is no constant of the structure (`Term_0`)."""
+    """Whether a constant was introduced by a path or goal (`n!12`), and is no constant of the
+    structure (`Term_0`).
+    """
     return "!" in name
 
 
 class Solutions:
-    """All values of a set of constants that make facts true, found by trying; each fact is tested as early as possible."""
+    """All values of a set of constants that make facts true, found by trying; each fact is tested
+    as early as possible.
+    """
 
     def __init__(self, facts: list[z3.BoolRef], also: Mapping[str, str] | None = None) -> None:
         left = [Formula(part) for fact in facts for part in conjuncts(fact)]

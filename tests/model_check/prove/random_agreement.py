@@ -1,7 +1,9 @@
-"""Random protocols: what the prover claims for clusters of any size must hold in every state of a small one.
+"""Random protocols: what the prover claims for clusters of any size must hold in every state of a
+small one.
 
-CPython looks for evidence: an action that meets an expression without a value, or leads from a state that satisfies all invariants to one that does not.
-The obligation that says otherwise must stay open.
+CPython looks for evidence: an action that meets an expression without a value, or leads from a
+state that satisfies all invariants to one that does not. The obligation that says otherwise must
+stay open.
 """
 
 from __future__ import annotations
@@ -42,7 +44,8 @@ def judged(protocol: Protocol, action: str, state: State) -> Iterator[Claims]:
         if value is False:
             yield frozenset({Obligation(action, prop.name)})
         elif value == UNDEFINED:
-            # In logic, every property has some value. So the prover may also say that an invariant fails.
+            # In logic, every property has some value. So the prover may also say that an invariant
+            # fails.
             yield frozenset(
                 {
                     Obligation(IMPLICATION, DEFINED),
@@ -97,7 +100,10 @@ def is_proved(prover: Prover, obligation: Obligation) -> bool:
 
 
 def compare(chance: random.Random, folder: Path, seen: Counter[str]) -> None:
-    """Compare the prover with CPython on a random protocol. `seen` counts the evidence. AssertionError if the prover claims what is false."""
+    """Compare the prover with CPython on a random protocol.
+
+    `seen` counts the evidence. AssertionError if the prover claims what is false.
+    """
     try:
         cls: type[Protocol] = load(Generator(chance, loose=True).protocol(), folder).P
         # The positions of a sequence must come last.
@@ -122,7 +128,10 @@ def compare(chance: random.Random, folder: Path, seen: Counter[str]) -> None:
 
 
 def compare_steps(chance: random.Random, folder: Path) -> bool:
-    """Compare each successor in formulas, in circuits and under CPython. A random invariant seldom notices a wrong one. False if the protocol is refused."""
+    """Compare each successor in formulas, in circuits and under CPython.
+
+    A random invariant seldom notices a wrong one. False if the protocol is refused.
+    """
     text = Updates(chance).protocol()
     try:
         protocol = load(text, folder).P(Scope(node=2))

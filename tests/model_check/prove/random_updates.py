@@ -1,7 +1,8 @@
 """Random protocols in which names and keys collide.
 
-`random_protocols.py` covers the whole grammar, but never uses a name twice, calls no procedure in a loop, and has no guard in `init`.
-These protocols have one sort, two maps and three names. So loops, procedures and keys often meet in one entry.
+`random_protocols.py` covers the whole grammar, but never uses a name twice, calls no procedure in a
+loop, and has no guard in `init`. These protocols have one sort, two maps and three names. So loops,
+procedures and keys often meet in one entry.
 """
 
 from __future__ import annotations
@@ -48,7 +49,10 @@ class Updates:
     def condition(self, names: list[str], depth: int = 1) -> str:
         if depth and self.chance.random() < 0.4:
             bound = self.pick(NAMES)
-            return f"{self.pick(['all', 'any'])}({self.condition([*names, bound], depth - 1)} for {bound} in Node)"
+            return (
+                f"{self.pick(['all', 'any'])}({self.condition([*names, bound], depth - 1)} for "
+                f"{bound} in Node)"
+            )
         return self.pick(
             ["{} == {}", "{} != {}", "self.linked[{}, {}]", "{} in self.seen[{}]"]
         ).format(self.node(names), self.node(names))

@@ -1,4 +1,6 @@
-"""Where the unbounded encoding and CPython disagree on a finite state: in its steps, its first states, its properties."""
+"""Where the unbounded encoding and CPython disagree on a finite state: in its steps, its first
+states, its properties.
+"""
 
 from __future__ import annotations
 
@@ -92,7 +94,8 @@ class PathReader:
 class Agreement:
     """Compares one protocol's encoding with CPython, state by state.
 
-    `taken` counts the steps that went by each path, `values` the values of each property: what was compared at all.
+    `taken` counts the steps that went by each path, `values` the values of each property: what was
+    compared at all.
     """
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
@@ -124,7 +127,9 @@ class Agreement:
         return {(action, number) for action, number, path in paths if not self._contradictory(path)}
 
     def _contradictory(self, path: Path) -> bool:
-        """Whether the solver, given time, refutes a path's facts; the prover itself gives up sooner."""
+        """Whether the solver, given time, refutes a path's facts; the prover itself gives up
+        sooner.
+        """
         solver = z3.Solver()
         solver.set("timeout", 20_000)
         solver.add(*self.encoding.axioms, *path.facts)
@@ -164,7 +169,8 @@ class Agreement:
                 )
                 if not agreed:
                     differences.append(
-                        f"{name}{arguments}\nbefore {state}\nCPython {outcome}\nformulas {successors}"
+                        f"{name}{arguments}\nbefore {state}\nCPython {outcome}\n"
+                        f"formulas {successors}"
                     )
         return differences
 
@@ -184,7 +190,9 @@ class Agreement:
         )
 
     def properties(self, protocol: Protocol, state: State, chance: random.Random) -> list[str]:
-        """The invariants and lemmas whose value differs, as an assumption, as a denial, or as a goal to refute."""
+        """The invariants and lemmas whose value differs, as an assumption, as a denial, or as a
+        goal to refute.
+        """
         structure = self.structure(protocol, state, [], chance)
         differences = []
         for prop in protocol.ir.of_kind("invariant"):
@@ -227,7 +235,9 @@ class Agreement:
 
 
 def walk(protocol: Protocol, length: int, chance: random.Random) -> list[State]:
-    """States of behaviours drawn at random, those actions preferred that were taken least; at an end it starts again."""
+    """States of behaviours drawn at random, those actions preferred that were taken least; at an
+    end it starts again.
+    """
     found = [chance.choice(protocol.initial_states())]
     taken = Counter[str]()
     while len(found) < length:

@@ -1,8 +1,10 @@
-"""The unbounded encoding, read in finite states, says what CPython does: steps, initial states, properties, axioms.
+"""The unbounded encoding, read in finite states, says what CPython does: steps, initial states,
+properties, axioms.
 
-Whatever CPython can do in a state is a solution of one path's facts, and of no path with another outcome; what CPython
-refuses (other than at the end of the scope) is a solution of none. An invariant as an assumption, as a denial and as a
-goal to refute has the value that CPython gives it. States are reachable ones, ones drawn at random, and both mixed.
+Whatever CPython can do in a state is a solution of one path's facts, and of no path with another
+outcome; what CPython refuses (other than at the end of the scope) is a solution of none. An
+invariant as an assumption, as a denial and as a goal to refute has the value that CPython gives it.
+States are reachable ones, ones drawn at random, and both mixed.
 """
 
 from __future__ import annotations
@@ -30,7 +32,9 @@ from spec.voting import Acceptor, Ballot
 
 
 class PaxosUpsideDown(PaxosProof):
-    """Paxos with the sorts in another order: what a function gave, a relation gives, and the other way round."""
+    """Paxos with the sorts in another order: what a function gave, a relation gives, and the other
+    way round.
+    """
 
     order = (Value, Acceptor, Ballot)
 
@@ -57,7 +61,8 @@ SMALL = {
 # A property's quantifiers over three acceptors take seconds to read.
 TWO_ACCEPTORS = (Scope(acceptor=2, ballot=2, value=2), Scope(acceptor=2, ballot=3, value=1))
 AS_PROVED = (PaxosProof, RaftProof)
-# Where states drawn at random soon go along every path: a conflict in the logs takes two terms and one position.
+# Where states drawn at random soon go along every path: a conflict in the logs takes two terms and
+# one position.
 ROOMY = {
     p: Scope(node=2, term=2, index=1, value=1) if issubclass(p, RaftProof) else scopes[0]
     for p, scopes in SMALL.items()
@@ -119,7 +124,9 @@ def test_steps_without_rules(protocol):
     "protocol", [pytest.param(p, marks=[] if p in AS_PROVED else pytest.mark.long) for p in SMALL]
 )
 def test_properties(protocol):
-    """Invariants and lemmas agree, and each was seen to be true, and false but for a few that random states hardly violate."""
+    """Invariants and lemmas agree, and each was seen to be true, and false but for a few that
+    random states hardly violate.
+    """
     agreement, chance = Agreement(protocol), random.Random(3)
     for scope in TWO_ACCEPTORS if issubclass(protocol, PaxosProof) else SMALL[protocol][:2]:
         instance = protocol(scope)

@@ -1,4 +1,6 @@
-"""No name that a spec chooses hides an obligation, means something else to Z3, or changes the spec unnoticed."""
+"""No name that a spec chooses hides an obligation, means something else to Z3, or changes the spec
+unnoticed.
+"""
 
 import pytest
 

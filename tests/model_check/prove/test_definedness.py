@@ -1,4 +1,6 @@
-"""Definedness: an expression that may lack a value leaves an obligation open, and a small cluster shows where."""
+"""Definedness: an expression that may lack a value leaves an obligation open, and a small cluster
+shows where.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +21,8 @@ SPEC = '''
 from __future__ import annotations
 
 from spec.language import (
-    Map, Option, Position, Protocol, Scope, Seq, Set, Sort, Window, action, action_property, first, invariant, record, require,
+    Map, Option, Position, Protocol, Scope, Seq, Set, Sort, Window, action, action_property, \
+first, invariant, record, require,
 )
 
 
@@ -51,7 +54,8 @@ class Mark:
 
 
 class Logs(Protocol):
-    """Logs that are read, cut and sent: every expression that may lack a value, each behind its guard."""
+    """Logs that are read, cut and sent: every expression that may lack a value, \
+each behind its guard."""
 
     default_scope = Scope(node=2, index=2, value=2)
     order = (Node, Index, Value)
@@ -139,12 +143,14 @@ class Logs(Protocol):
     @invariant
     def seen_is_some_value(self) -> bool:
         """Any, but one."""
-        return all(any(self.log[n][self.seen[n]] == v for v in Value) for n in Node if self.seen[n] > 0)
+        return all(any(self.log[n][self.seen[n]] == v for v in Value) \
+for n in Node if self.seen[n] > 0)
 
     @action_property
     def entries_stay_entries(self, after: Logs) -> bool:
         """As long as they are there."""
-        return all(any(after.log[n][i] == v for v in Value) for n in Node for i in self.log[n].indices() if i <= after.log[n].last)
+        return all(any(after.log[n][i] == v for v in Value) for n in Node \
+for i in self.log[n].indices() if i <= after.log[n].last)
 '''
 
 MUTANTS = {

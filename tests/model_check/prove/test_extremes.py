@@ -1,4 +1,6 @@
-"""`min` and `max` of many values, rings, and sets as parameters mean in a proof what CPython does."""
+"""`min` and `max` of many values, rings, and sets as parameters mean in a proof what
+CPython does.
+"""
 
 import random
 import sys

@@ -1,4 +1,7 @@
-"""Small specs that are wrong under CPython, in ways that a translation easily loses. No solver may accept them."""
+"""Small specs that are wrong under CPython, in ways that a translation easily loses.
+
+No solver may accept them.
+"""
 
 from __future__ import annotations
 
@@ -112,9 +115,16 @@ def unproved(protocol: type[Protocol]) -> set[str]:
 
 
 VIOLATED = {
-    "a name like a renamed one": "n_1 = a\nrequire(any(n == a for n in Node))\nself.bad = any(n != n_1 for n in Node)",
-    "a key that reads its map": "require(a != b and self.seen[a] == Set())\nself.seen[b if a in self.seen[a] else a] |= {a, b}\nself.bad = b in self.seen[a]",
-    "a variable named y": "later = (t if self.y == 0 else Term(0)) + 1\nself.bad = self.y == 0 and t > 0",
+    "a name like a renamed one": (
+        "n_1 = a\nrequire(any(n == a for n in Node))\nself.bad = any(n != n_1 for n in Node)"
+    ),
+    "a key that reads its map": (
+        "require(a != b and self.seen[a] == Set())\n"
+        "self.seen[b if a in self.seen[a] else a] |= {a, b}\nself.bad = b in self.seen[a]"
+    ),
+    "a variable named y": (
+        "later = (t if self.y == 0 else Term(0)) + 1\nself.bad = self.y == 0 and t > 0"
+    ),
     "a window that is not made": f"self.inbox[a] = {SEND} if i == 0 else None\nself.bad = i > 0",
 }
 UNDEFINED = {
@@ -124,7 +134,8 @@ UNDEFINED = {
     ),
     "no entry, in a quantifier": spec(
         "self.bad = True",
-        "all(x == 0 for x in Term) or any(max(self.log[self.log.last], Term(0)) == x for x in Term)",
+        "all(x == 0 for x in Term) or any(max(self.log[self.log.last], "
+        "Term(0)) == x for x in Term)",
     ),
     "before super()": spec("require(t > 0)") + EXTENSION,
 }

@@ -91,7 +91,8 @@ def test_no_box_hides_another_box_or_a_line(protocol: type[Protocol], tmp_path: 
     assert len(boxes) == text.count('text-anchor="middle"')
     for (left, right, y), (other_left, other_right, other_y) in itertools.combinations(boxes, 2):
         assert y != other_y or right < other_left or other_right < left
-    # A line passes a row where one of its parts ends: in the middle of the box that it belongs to, or beside all boxes.
+    # A line passes a row where one of its parts ends: in the middle of the box that it belongs to,
+    # or beside all boxes.
     ends = [
         (int(x), int(y))
         for start, end in re.findall(r' d="M(\d+,\d+) .* (\d+,\d+ V\d+)"', text)

@@ -1,4 +1,7 @@
-"""A green of `prove`, `bmc` or `induct` is true. The translation and CPython each see to it alone."""
+"""A green of `prove`, `bmc` or `induct` is true.
+
+The translation and CPython each see to it alone.
+"""
 
 import dataclasses
 import io

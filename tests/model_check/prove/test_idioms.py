@@ -1,4 +1,6 @@
-"""Proofs about empty sets, `enabled`, tables of enumerations and any initial map; and false twins."""
+"""Proofs about empty sets, `enabled`, tables of enumerations and any initial map; and
+false twins.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Random protocols, with undefined expressions on either side of every operator: the prover claims nothing that CPython finds false."""
+"""Random protocols, with undefined expressions on either side of every operator: the prover claims
+nothing that CPython finds false.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +54,9 @@ def test_steps_agree_where_names_and_keys_collide(count: int, tmp_path: Path) ->
 def test_a_part_whose_value_is_taken_for_granted_is_caught(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A prover that asks only whether the left side of a comparison has a value proves specs that are in error."""
+    """A prover that asks only whether the left side of a comparison has a value proves specs that
+    are in error.
+    """
     honest = Definedness.undefined
 
     def left_only(self: Definedness, expr: ir.Expr, *rest: object) -> z3.BoolRef:

@@ -13,7 +13,8 @@ from model_check.prove.proof import check_provable
 from model_check.prove.prover import Limits, Prover
 from spec.language import SpecError
 
-# Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong` would be proved.
+# Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong`
+# would be proved.
 SPEC = '''
 from __future__ import annotations
 
@@ -29,7 +30,8 @@ class Term(Ordered):
 
 
 class Copies(Protocol):
-    """Two counters for each node; a copy of one is wrongly said to differ from the other somewhere."""
+    """Two counters for each node; a copy of one is wrongly said to differ from the other \
+somewhere."""
 
     default_scope = Scope(node=2, term=4)
     order = (Term, Node)
@@ -112,7 +114,10 @@ def test_a_majority_of_a_set_in_the_state_is_refused(
     assert check(members(), engine="interpreter").verdict == "holds"
     with pytest.raises(
         SpecError,
-        match=r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; see docs/prove-a-spec.md",
+        match=(
+            r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; "
+            r"see docs/prove-a-spec.md"
+        ),
     ):
         Prover(members, frozenset(), Limits())
 
@@ -123,7 +128,10 @@ def test_a_map_whose_entries_need_names_is_refused(load_spec: Callable[[str], Mo
     prover = Prover(copies, frozenset(), Limits())
     with pytest.raises(
         SpecError,
-        match=r":48:18: a value that must be named for each Node has no unbounded form; see docs/prove-a-spec.md",
+        match=(
+            r":48:18: a value that must be named for each Node has no unbounded form; "
+            r"see docs/prove-a-spec.md"
+        ),
     ):
         [prover.discharge(obligation) for obligation in obligations_of(copies)]
 
@@ -144,6 +152,9 @@ def test_counting_is_refused(load_spec: Callable[[str], ModuleType], text: str, 
     assert check(members(), engine="interpreter").verdict == "holds"
     with pytest.raises(
         SpecError,
-        match=rf":31:\d+: {what} has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope",
+        match=(
+            rf":31:\d+: {what} has no unbounded form; "
+            r"`ionian bmc` and `ionian check` have one, at a scope"
+        ),
     ):
         check_provable(members)

@@ -177,7 +177,10 @@ def test_python_without_a_model_is_inconclusive(prove, add, reason):
     assert "program_" in doubt.place
 
 
-EACH = "class Box:\n    def __init__(self, xs):\n        self.xs = xs\n    def __iter__(self):\n        for x in self.xs:\n            yield x"
+EACH = (
+    "class Box:\n    def __init__(self, xs):\n        self.xs = xs\n    def __iter__(self):\n"
+    "        for x in self.xs:\n            yield x"
+)
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,8 @@ SLOW = {"etcd-raft": 0, "deployed-raft": 100, "proofs/raft.py:RaftProof": 0}
 def quick(entry: Entry) -> bool:
     """Whether an entry is one for the default tests."""
     if entry.distinct_states is None:
-        # A step that is none of the abstract protocol is soon found; the other verdicts without counts are of large spaces.
+        # A step that is none of the abstract protocol is soon found; the other verdicts without
+        # counts are of large spaces.
         return entry.refines != ""
     return entry.distinct_states <= SLOW.get(entry.spec, QUICK)
 
@@ -86,7 +87,9 @@ def agrees(entry: Entry, engine: str) -> None:
 
 
 def agrees_on_steps(entry: Entry, engine: str) -> None:
-    """Our explorer, too, finds that each step is one of the abstract protocol or none; or as short a way to one that is not."""
+    """Our explorer, too, finds that each step is one of the abstract protocol or none; or as short
+    a way to one that is not.
+    """
     found = refine(
         entry.protocol(), find_protocol(entry.refines), engine=engine, symmetry=entry.symmetry
     )
@@ -98,7 +101,9 @@ def agrees_on_steps(entry: Entry, engine: str) -> None:
 
 
 def agrees_on_properties(entry: Entry, engine: str) -> None:
-    """Our explorer finds the verdict that TLC found, a counterexample as long, also of the very property that TLC names, and its counts."""
+    """Our explorer finds the verdict that TLC found, a counterexample as long, also of the very
+    property that TLC names, and its counts.
+    """
     search = partial(
         check,
         entry.protocol(),
@@ -186,7 +191,9 @@ def rules_in_force(protocol):
 
 @pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
 def test_tlc_has_judged_every_rule(name):
-    """At one scope at least, and the whole protocol at two; each of its refinement mappings, too."""
+    """At one scope at least, and the whole protocol at two; each of its refinement
+    mappings, too.
+    """
     judged = [e for e in entries() if e.spec == name]
     assert {e.mapping() for e in judged if e.refines and not e.without} == set(
         find_protocol(name).ir.refinements
@@ -334,7 +341,9 @@ def test_a_word_of_tla_is_refused(load_spec, name, word):
 
 
 def test_letters_are_those_of_tla(load_spec):
-    """An action or a field in others is refused; a parameter, which nobody looks up, is spelt in them."""
+    """An action or a field in others is refused; a parameter, which nobody looks up, is spelt in
+    them.
+    """
     for name in ("go", "hop"):
         with pytest.raises(
             SpecError,
@@ -349,7 +358,9 @@ def test_a_field_may_be_called_like_an_operator(load_spec):
 
 
 def test_a_parameter_gives_way_to_a_helper():
-    """TLA+ has no shadowing, and the helper stands before every action; nor may a name begin like a fairness condition."""
+    """TLA+ has no shadowing, and the helper stands before every action; nor may a name begin like a
+    fairness condition.
+    """
     module, _ = export(MeetingNames())
     assert "\nclimb(high_1, xWF_first) ==\n" in module
     assert "/\\ ~high(xWF_first)\n" in module
@@ -385,7 +396,8 @@ def test_command_writes_module_and_configuration(tmp_path: Path):
 def test_the_command_writes_what_is_refined(tmp_path: Path, capsys: pytest.CaptureFixture[str]):
     assert run(["export", "tla", "paxos", "--refines", "voting", "-o", str(tmp_path)]) == 0
     assert capsys.readouterr().out.splitlines() == [
-        f"Wrote {', '.join(str(tmp_path / name) for name in ('Paxos.tla', 'Paxos.cfg', 'Voting.tla'))}",
+        "Wrote "
+        f"{', '.join(str(tmp_path / name) for name in ('Paxos.tla', 'Paxos.cfg', 'Voting.tla'))}",
         "To check Paxos with TLC:",
         f"  cd {tmp_path}; java -cp /path/to/tla2tools.jar tlc2.TLC -config Paxos.cfg Paxos",
     ]
@@ -462,7 +474,10 @@ def test_an_action_property_may_begin_with_a_member(load_spec):
     text = WORDS.replace("last: ", "flag: bool\n    last: ").replace(
         "self.last = None", "self.last = None\n        self.flag = True"
     )
-    text += "    @action_property\n    def p(self, after: 'P') -> bool:\n        return self.flag in {after.flag}\n"
+    text += (
+        "    @action_property\n    def p(self, after: 'P') -> bool:\n"
+        "        return self.flag in {after.flag}\n"
+    )
     assert "p == [][(flag \\in {flag'})]_vars" in export(load_spec(text).P())[0]
 
 

@@ -1,4 +1,6 @@
-"""TLC on random protocols: the verdict, the counts and the lengths of CPython, or an error in the same action or property."""
+"""TLC on random protocols: the verdict, the counts and the lengths of CPython, or an error in the
+same action or property.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +39,9 @@ COUNT = 5
 DEPTH = 6
 """Protocols with longer behaviours are left out."""
 UNNOTICED = ("no element before", "no window", "+ 1")
-"""Parts of messages about expressions without a value that TLC may not notice (docs/for-tla-users.md)."""
+"""Parts of messages about expressions without a value that TLC may not notice
+(docs/for-tla-users.md).
+"""
 
 pytestmark = pytest.mark.skipif(
     JAR not in os.environ, reason=f"set {JAR} to the path of tla2tools.jar to run TLC"
@@ -47,7 +51,9 @@ pytestmark = pytest.mark.skipif(
 def protocols(
     loose: bool, folder: Path, kind: type[Generator] = Generator
 ) -> Iterator[tuple[Protocol, Outcome | str]]:
-    """Random protocols, each with what CPython finds: figures, or the message of an error that TLC should notice."""
+    """Random protocols, each with what CPython finds: figures, or the message of an error that TLC
+    should notice.
+    """
     for seed in range(1_000):
         try:
             cls = load(kind(random.Random(seed), loose).protocol(), folder).P
@@ -158,7 +164,8 @@ class Seeking(Generator):
             )
             body, test = self.chance.sample([f"{term} + 1 > self.term", self.expr(BOOL, 1)], 2)
         return [
-            f"require({self.pick(['all', 'any', 'not all'])}({body} {' '.join(f'for {x} in {written(k)}' for x, k in bound)} if {test}))"
+            f"require({self.pick(['all', 'any', 'not all'])}({body} "
+            f"{' '.join(f'for {x} in {written(k)}' for x, k in bound)} if {test}))"
         ]
 
 
@@ -186,7 +193,9 @@ def test_a_wrong_end_of_the_scope_is_noticed(
 
 
 def needing_fairness(folder: Path) -> Iterator[Protocol]:
-    """Random protocols with a temporal property that is violated without fairness, and not at once with it."""
+    """Random protocols with a temporal property that is violated without fairness, and not at once
+    with it.
+    """
     for seed in range(5_000):
         chance = random.Random(seed)
         try:

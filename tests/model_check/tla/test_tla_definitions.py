@@ -1,4 +1,7 @@
-"""TLC computes a local definition of an exported module once, however often it is used. A plain `LET` does not ensure this."""
+"""TLC computes a local definition of an exported module once, however often it is used.
+
+A plain `LET` does not ensure this.
+"""
 
 from __future__ import annotations
 
@@ -34,14 +37,18 @@ class P(Protocol):
 """
 
 COSTLY = "Set({n for n in Node if self.costly_HERE(n) or self.done})"
-STEP = "@action\ndef go_HERE(self) -> None:\n    require(not self.done)\n    {}\n    self.done = True\n"
+STEP = (
+    "@action\ndef go_HERE(self) -> None:\n    require(not self.done)\n    {}\n"
+    "    self.done = True\n"
+)
 PLACES = {
     "action": STEP.format("x = COSTLY\n    require(USED)"),
     "branch": STEP.format("if len(self.s) == 0:\n        x = COSTLY\n        require(USED)"),
     "loop": STEP.format("for k in Node:\n        x = COSTLY\n        require(USED)"),
     "variable": STEP.format("self.s = COSTLY\n    x = self.s\n    require(USED)"),
     "map": STEP.format(
-        "y = Map({k: COSTLY for k in Node})\n    require(all(USED for x in {y[k] for k in Node}) and all(len(y[k]) > 0 for k in Node))"
+        "y = Map({k: COSTLY for k in Node})\n"
+        "    require(all(USED for x in {y[k] for k in Node}) and all(len(y[k]) > 0 for k in Node))"
     ),
     "guard": STEP.format("require(self.f_HERE())")
     + "def f_HERE(self) -> bool:\n    x = COSTLY\n    return USED\n",
@@ -54,9 +61,12 @@ PLACES = {
     "procedure": STEP.format("self.f_HERE(COSTLY)")
     + "def f_HERE(self, x: Set[Node]) -> None:\n    require(USED)\n",
     "invariant": "@invariant\ndef p_HERE(self) -> bool:\n    x = COSTLY\n    return USED\n",
-    "after": "@action_property\ndef p_HERE(self, after: 'P') -> bool:\n    return len(after.f_HERE()) > 0\n"
+    "after": "@action_property\ndef p_HERE(self, after: 'P') -> bool:\n"
+    "    return len(after.f_HERE()) > 0\n"
     "def f_HERE(self) -> Set[Node]:\n    x = COSTLY\n    return x if USED else Set()\n",
-    "step": "@action_property\ndef p_HERE(self, after: 'P') -> bool:\n    x = COSTLY\n    return USED\n",
+    "step": (
+        "@action_property\ndef p_HERE(self, after: 'P') -> bool:\n    x = COSTLY\n    return USED\n"
+    ),
 }
 """The places where a value gets a name."""
 
@@ -69,7 +79,8 @@ def spec_with(used: str) -> str:
         for place, text in PLACES.items()
     ]
     texts.append(
-        f"weakly_fair = {tuple(f'go_{place}' for place, text in PLACES.items() if '@action' in text.split())}\n"
+        "weakly_fair = "
+        f"{tuple(f'go_{place}' for place, text in PLACES.items() if '@action' in text.split())}\n"
     )
     return SPEC + indent("".join(texts).replace("USED", used), "    ")
 

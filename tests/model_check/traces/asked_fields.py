@@ -1,4 +1,6 @@
-"""A protocol that asks for the members of its sets by their fields in every way in which they are looked up, and in some in which they must not be."""
+"""A protocol that asks for the members of its sets by their fields in every way in which they are
+looked up, and in some in which they must not be.
+"""
 
 from __future__ import annotations
 

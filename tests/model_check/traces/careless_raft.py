@@ -258,7 +258,10 @@ class Cluster:
 
 
 def careless_trace(draw, mistake):
-    """A trace with a kind of mistake, or with None. Runs in which the mistake does harm are preferred."""
+    """A trace with a kind of mistake, or with None.
+
+    Runs in which the mistake does harm are preferred.
+    """
     for _ in range(30):
         cluster = _run(draw, mistake)
         if cluster.is_harmed or mistake is None:

@@ -1,4 +1,6 @@
-"""Scripted traces of etcd/raft: what a server's line shows is what its lines before left, unless something else is said."""
+"""Scripted traces of etcd/raft: what a server's line shows is what its lines before left, unless
+something else is said.
+"""
 
 from __future__ import annotations
 
@@ -95,7 +97,10 @@ class ByHand:
         changes: dict[str, Any] | None = None,
         **fields: Any,
     ) -> Wire:
-        """A server makes a message; it leaves with the server's next Ready. `changes` are of what the line shows."""
+        """A server makes a message; it leaves with the server's next Ready.
+
+        `changes` are of what the line shows.
+        """
         base = {
             "entries": 0,
             "logTerm": 0,
@@ -132,7 +137,9 @@ class ByHand:
             self.event("Ready", n)
 
     def elect(self, n: int, voters: Iterable[int], log_term: int = 1) -> None:
-        """A server wins an election with the votes of others, appends its empty entry, and has that on its disk."""
+        """A server wins an election with the votes of others, appends its empty entry, and has that
+        on its disk.
+        """
         asked = self.stand(n, log_term)
         votes = [asked[n]]
         for voter in voters:
@@ -146,7 +153,9 @@ class ByHand:
         self.append(n)
 
     def stand(self, n: int, log_term: int = 1) -> dict[int, Wire]:
-        """A server begins a term and asks all for their votes, itself too; the messages by whom they ask."""
+        """A server begins a term and asks all for their votes, itself too; the messages by whom
+        they ask.
+        """
         shown = self.now[n]
         self.event("BecomeCandidate", n, term=shown["term"] + 1, vote=n, role="Candidate")
         others = [int(p) for p in shown["conf"][0] if int(p) != n]

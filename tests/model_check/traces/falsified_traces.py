@@ -1,4 +1,6 @@
-"""Falsifies real traces of etcd/raft: one field of one line, or one line left out, repeated or moved; and says which may be behaviours still."""
+"""Falsifies real traces of etcd/raft: one field of one line, or one line left out, repeated or
+moved; and says which may be behaviours still.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +56,10 @@ def write_lines(lines: list[Line], path: Path) -> Path:
 def falsified_line(
     path: Path, event: str, change: dict[str, object], folder: Path, share: float = 1
 ) -> tuple[Path, int]:
-    """A trace in which fields of one line of an event are changed: the last one, or an earlier one. Returns the line's number, too."""
+    """A trace in which fields of one line of an event are changed: the last one, or an earlier one.
+
+    Returns the line's number, too.
+    """
     lines = [json.loads(line) for line in gzip.decompress(path.read_bytes()).splitlines()]
     places = [i for i, line in enumerate(lines) if line.get("event", {}).get("name") == event]
     at = places[min(int(len(places) * share), len(places) - 1)]
@@ -68,7 +73,9 @@ def falsified_line(
 
 
 def falsifications(lines: list[Line], draw: random.Random, count: int) -> Iterator[Falsified]:
-    """Falsified copies of a trace; what is done is drawn evenly among the kinds that are possible, then the place."""
+    """Falsified copies of a trace; what is done is drawn evenly among the kinds that are possible,
+    then the place.
+    """
     places = _places(lines)
     kinds = sorted(places)
     for _ in range(count):
@@ -255,8 +262,13 @@ _STILL_POSSIBLE: dict[str, dict[str, str]] = {
         "Ready": "what it handed out, the next one did",
         "Replicate": "an update of what is known of a server has no line",
         "ChangeConf": "an update of what is known of a server has no line",
-        "ApplyConfChange": "an application that rejects a change does not apply it, nor need it apply founding ones",
-        "BecomeFollower": "a server that has begun again, or was a pre-candidate, and does nothing more",
+        "ApplyConfChange": (
+            "an application that rejects a change does not apply it, nor need it apply "
+            "founding ones"
+        ),
+        "BecomeFollower": (
+            "a server that has begun again, or was a pre-candidate, and does nothing more"
+        ),
         "Commit": "the trace ends there",
         "InitState": "the server shows nothing before",
     },

@@ -1,6 +1,8 @@
-"""Fuzz target for traces in Ionian's own format: `python -m tests.model_check.traces.fuzz_ionian FOLDER [libFuzzer options]`, with atheris installed.
+"""Fuzz target for traces in Ionian's own format: `python -m tests.model_check.traces.fuzz_ionian
+FOLDER [libFuzzer options]`, with atheris installed.
 
-Whatever a file holds, there is a verdict, or an error that names the line. FOLDER collects inputs and begins with a few traces.
+Whatever a file holds, there is a verdict, or an error that names the line. FOLDER collects inputs
+and begins with a few traces.
 """
 
 from __future__ import annotations

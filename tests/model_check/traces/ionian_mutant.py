@@ -1,4 +1,5 @@
-"""Traces simulated clusters of whatever `impl` comes first on the path: `python -m tests.model_check.traces.ionian_mutant NODES LONG SEED...`.
+"""Traces simulated clusters of whatever `impl` comes first on the path: `python -m
+tests.model_check.traces.ionian_mutant NODES LONG SEED...`.
 
 Writes, as JSON, the first verdict that is not `valid`, and its invalid line.
 """
@@ -17,7 +18,9 @@ from tests.model_check.traces.ionian_traces import MANY_CRASHES, simulated
 
 
 def first_invalid_line(nodes: int, long: bool, seeds: list[int]) -> dict[str, Any]:
-    """The verdict of the first run that is not explained, with its seed and the line; short runs with many crashes, or long ones with all faults."""
+    """The verdict of the first run that is not explained, with its seed and the line; short runs
+    with many crashes, or long ones with all faults.
+    """
     milliseconds, kinds = (3_000, tuple(KINDS)) if long else (1_000, MANY_CRASHES)
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "trace.ndjson"

@@ -34,7 +34,9 @@ def simulated(
     kinds: Iterable[str] = tuple(KINDS),
     lines: list[str] | None = None,
 ) -> list[str]:
-    """The lines of a run under faults, in a list that is given, perhaps, where they stay if the run fails."""
+    """The lines of a run under faults, in a list that is given, perhaps, where they stay if the run
+    fails.
+    """
     lines = [] if lines is None else lines
 
     def write(line: str) -> None:
@@ -50,7 +52,9 @@ def simulated(
 
 
 def eventful() -> list[str]:
-    """A short run with all kinds of lines and messages: votes denied, calls refused, snapshots, servers that come up with a snapshot."""
+    """A short run with all kinds of lines and messages: votes denied, calls refused, snapshots,
+    servers that come up with a snapshot.
+    """
     return simulated(16, kinds=MANY_CRASHES)
 
 

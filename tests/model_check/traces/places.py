@@ -42,7 +42,9 @@ class Album:
 
 
 class Sharing(Protocol):
-    """Sets and sequences pass through locals, helpers, procedures, records and other variables; all the while they change."""
+    """Sets and sequences pass through locals, helpers, procedures, records and other variables; all
+    the while they change.
+    """
 
     default_scope = Scope(node=2, level=2, index=2)
 
@@ -98,7 +100,9 @@ class Sharing(Protocol):
 
     @action
     def lengthen(self, n: Node, x: Level) -> None:
-        """What is longest, by a helper that gives a sequence; what is taken over must not grow along."""
+        """What is longest, by a helper that gives a sequence; what is taken over must not grow
+        along.
+        """
         self.tapes[n] = self.longest(n)
         self.tape = self.tape.append(x)
         self.store(n, self.tape)

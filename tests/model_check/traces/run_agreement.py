@@ -30,7 +30,9 @@ def changed(before: State, after: State) -> set[tuple[str, tuple[Any, ...]]]:
 
 
 def attempt(protocol: Protocol, state: State, step: Step) -> State | str | None:
-    """What CPython makes of a step: the state after it, None where it is not enabled, the message where it is undefined."""
+    """What CPython makes of a step: the state after it, None where it is not enabled, the message
+    where it is undefined.
+    """
     try:
         with guarded(protocol, step, state):
             return protocol.attempt(state, step)
@@ -74,7 +76,9 @@ def agree_on(run: Run, step: Step) -> State | str | None:
 def agree_in(
     protocol: Protocol, state: State, limit: int = 10**9, chance: random.Random | None = None
 ) -> list[tuple[Step, State]]:
-    """Compare all steps that a state offers, or that many drawn from them; gives those that are enabled."""
+    """Compare all steps that a state offers, or that many drawn from them; gives those that are
+    enabled.
+    """
     found: list[tuple[Step, State]] = []
     run = Run(protocol, state)
     for act in protocol.ir.actions:
@@ -93,7 +97,10 @@ def agree_in(
 
 
 def agree_along(protocol: Protocol, chance: random.Random, length: int, limit: int = 40) -> int:
-    """Compare along a random behaviour; then undo it, point by point. Gives the number of steps taken."""
+    """Compare along a random behaviour; then undo it, point by point.
+
+    Gives the number of steps taken.
+    """
     state = chance.choice(protocol.initial_states())
     run = Run(protocol, state)
     points: list[tuple[int, State]] = []

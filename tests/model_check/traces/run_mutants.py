@@ -1,4 +1,6 @@
-"""Ways to break what takes given steps, one mistake each: the agreement tests must catch every one."""
+"""Ways to break what takes given steps, one mistake each: the agreement tests must catch
+every one.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +28,9 @@ from spec.language.types import SetType
 def _undoes_all_but(
     kept: Callable[[Any, Any, Any], bool],
 ) -> Callable[[dict[str, Any], Change], None]:
-    """`undo` that leaves some changes as they are: told by what the run holds, the key, and what was before."""
+    """`undo` that leaves some changes as they are: told by what the run holds, the key, and what
+    was before.
+    """
 
     def broken(variables: dict[str, Any], change: Change) -> None:
         if not kept(variables[change[0]], *change[1:]):

@@ -1,4 +1,6 @@
-"""Steps over values that change in place are the steps from whole states: enabled alike, the same states, undone in full; mistakes show."""
+"""Steps over values that change in place are the steps from whole states: enabled alike, the same
+states, undone in full; mistakes show.
+"""
 
 import random
 import sys
@@ -21,7 +23,9 @@ from spec.language import Protocol, SpecError
 
 
 def random_protocol(seed: int, folder: Path) -> tuple[Protocol | None, random.Random]:
-    """A random protocol (None where the language refuses it), each third with expressions that may be undefined."""
+    """A random protocol (None where the language refuses it), each third with expressions that may
+    be undefined.
+    """
     chance = random.Random(seed)
     try:
         cls = load(

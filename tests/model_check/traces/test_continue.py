@@ -1,4 +1,6 @@
-"""`trace validate --continue` takes an invalid line as given, so one known bug does not hide the next."""
+"""`trace validate --continue` takes an invalid line as given, so one known bug does not hide the
+next.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +46,10 @@ def invalid(lines: list[Line], folder: Path) -> list[tuple[int, str]]:
 
 
 def test_nothing_is_reported_twice(tmp_path: Path) -> None:
-    """b stores an entry that does not follow on its log, acknowledges it, and votes twice. Only these two lines are invalid."""
+    """b stores an entry that does not follow on its log, acknowledges it, and votes twice.
+
+    Only these two lines are invalid.
+    """
     second = call("b", [[1, "y"]], prev=1)
     two = {"last_log_index": 2, "last_log_term": 1}
     asks = message("request_vote", "c", "b", 1, last_log_index=0, last_log_term=0)
@@ -118,8 +123,8 @@ def test_a_later_bug_is_found(capsys: pytest.CaptureFixture[str], tmp_path: Path
     assert "b must not delete entry 1: this append_entries does not conflict with it." in shown
     assert "line 14, and 1 line like it: 18" in shown
     assert (
-        "c must not become leader of term 2: it has the votes of only 1 of 3 nodes (c), and a majority is 2."
-        in shown
+        "c must not become leader of term 2: it has the votes of only 1 of 3 nodes (c), "
+        "and a majority is 2." in shown
     )
     assert f"INVALID 3 lines of 2 kinds in {path}" in shown
     assert shown.endswith(f"gzip -dc {path} | sed -n 14p")
@@ -178,7 +183,9 @@ AGAIN = {
     "snapshot-uncommitted": [1460, 1463],
     "vote-lost-at-restart": [93],
 }
-"""The library was changed to make this mistake. It makes some of them again and again: where, in the trace."""
+"""The library was changed to make this mistake. It makes some of them again and again: where, in
+the trace.
+"""
 
 
 @pytest.mark.parametrize("mistake", AGAIN)
@@ -206,7 +213,9 @@ def test_each_time_that_etcd_makes_the_mistake(mistake: str) -> None:
 def test_a_single_wrong_line_of_etcd_does_not_make_all_others_wrong(
     event: str, change: dict[str, object], tmp_path: Path
 ) -> None:
-    """There may be a few more: the next line has the right value again, and a message was received as it was not sent."""
+    """There may be a few more: the next line has the right value again, and a message was received
+    as it was not sent.
+    """
     path, line = falsified_line(ETCD / "joint-1.ndjson.gz", event, change, tmp_path, share=0.4)
     found = [found.line for found in check_trace(path, goes_on=True).invalid_lines]
     assert found[0] == line

@@ -1,6 +1,9 @@
-"""Correct Rafts differ from Figure 2: they send late, know less and say less. Each such trace is valid, and a faulty twin of it is not.
+"""Correct Rafts differ from Figure 2: they send late, know less and say less.
 
-The traces are in `tests/data/correct-rafts`. They are small models of what hashicorp/raft, SOFAJRaft, willemt/raft and others do.
+Each such trace is valid, and a faulty twin of it is not.
+
+The traces are in `tests/data/correct-rafts`. They are small models of what hashicorp/raft,
+SOFAJRaft, willemt/raft and others do.
 """
 
 from __future__ import annotations
@@ -78,10 +81,13 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
     "heartbeat-answered-with-nothing-to-write": (
         {
             '{"event": "send", "node": "a", "message": {"kind": "append_entries"': """\
-{"event": "step", "node": "a", "term": 1, "voted_for": "a", "role": "leader", "last_log_index": 1, "last_log_term": 1, "commit_index": 0, "entries": [1]}
+{"event": "step", "node": "a", "term": 1, "voted_for": "a", "role": "leader", "last_log_index": 1, \
+"last_log_term": 1, "commit_index": 0, "entries": [1]}
 {"event": "send", "node": "a", "message": {"kind": "append_entries\"""",
-            '"last_log_index": 0, "last_log_term": 0, "commit_index": 0, "message": {"kind": "append_entries"': """\
-"last_log_index": 1, "last_log_term": 1, "commit_index": 0, "message": {"kind": "append_entries\"""",
+            '"last_log_index": 0, "last_log_term": 0, "commit_index": 0, "message": '
+            '{"kind": "append_entries"': """\
+"last_log_index": 1, "last_log_term": 1, "commit_index": 0, \
+"message": {"kind": "append_entries\"""",
             '"entries": []': '"entries": [1]',
             '"success": true, "match_index": 0': '"success": true, "match_index": 1',
         },
@@ -90,7 +96,9 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
     ),
     "vote-refused-before-the-term-is-written": (
         {
-            '"to": "a", "term": 2, "vote_granted": false': '"to": "c", "term": 2, "vote_granted": true'
+            '"to": "a", "term": 2, "vote_granted": false': (
+                '"to": "c", "term": 2, "vote_granted": true'
+            )
         },
         16,
         "b must not send this vote_reply to c yet: b's lines from 14 on are not on its disk",
@@ -131,7 +139,9 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
         "a must not come up with commit_index 2: it had learned of commits only up to entry 1",
     ),
 }
-"""For each trace: what is replaced in the faulty twin, the line at which the twin is invalid, and why."""
+"""For each trace: what is replaced in the faulty twin, the line at which the twin is invalid, and
+why.
+"""
 
 
 def test_each_trace_has_a_twin() -> None:
@@ -217,11 +227,13 @@ def test_a_deposed_leader_sends_what_its_log_had_in_its_term(tmp_path: Path) -> 
     [
         (
             call("b", [[1, "x"], [2, "z"]]),
-            "a's append_entries of term 1 to b has entry 1 from a's log of term 1, and entry 2 from its log of term 2. Its log never had them together",
+            "a's append_entries of term 1 to b has entry 1 from a's log of term 1, "
+            "and entry 2 from its log of term 2. Its log never had them together",
         ),
         (
             call("b", [[2, "z"]], prev=1),
-            "a's append_entries of term 1 to b has entry 2 from a's log of term 2. Its log never had them together",
+            "a's append_entries of term 1 to b has entry 2 from a's log of term 2. "
+            "Its log never had them together",
         ),
         (
             call("b", [[1, "y"]], prev=1, commit=2),
@@ -373,7 +385,9 @@ WINDOW = [
     send(B_AGREES),
     receive(B_AGREES, **A_LEADS, snapshot_index=880, entries=[[9, "new"]]),
 ]
-"""The three nodes have worked for long. c has entries 896 to 903 of a leader of term 6 that nobody else has."""
+"""The three nodes have worked for long. c has entries 896 to 903 of a leader of term 6 that nobody
+else has.
+"""
 
 
 def old(target: str, prev: int, prev_term: int, entries: list[Line], commit: int = 0) -> Line:
@@ -435,9 +449,9 @@ def test_the_logs_of_before_count_in_elections(tmp_path: Path) -> None:
         send(asks),
         receive(asks, term=9, voted_for="c", last_log_index=898, last_log_term=7),
     ]
-    assert (
-        why(lines, tmp_path)
-        == "b must not vote for c: c's log (last term 6, index 903) is behind b's (last term 7, index 898)"
+    assert why(lines, tmp_path) == (
+        "b must not vote for c: c's log (last term 6, index 903) is behind b's (last term "
+        "7, index 898)"
     )
 
 
@@ -448,7 +462,10 @@ def test_the_logs_of_before_count_in_elections(tmp_path: Path) -> None:
 def test_a_trace_may_begin_in_the_middle(
     name: str, line: int, share: float, tmp_path: Path
 ) -> None:
-    """Of a real run with a bug. The nodes go on with what they had, messages are under way, and the bug is found where it was."""
+    """Of a real run with a bug.
+
+    The nodes go on with what they had, messages are under way, and the bug is found where it was.
+    """
     header, *events = map(
         json.loads,
         gzip.decompress(Path(f"tests/data/consul/{name}.ndjson.gz").read_bytes()).splitlines(),
@@ -468,7 +485,9 @@ def test_a_trace_may_begin_in_the_middle(
 
 
 def delayed(lines: list[str], draw: random.Random) -> list[str]:
-    """A trace in which half of all messages are sent later: at any time before they arrive, and before their sender restarts."""
+    """A trace in which half of all messages are sent later: at any time before they arrive, and
+    before their sender restarts.
+    """
     events = [json.loads(line) for line in lines[1:]]
     places = [float(i) for i in range(len(events))]
     arrives: dict[str, int] = {}

@@ -1,4 +1,6 @@
-"""The search among the ways to explain a trace of etcd/raft: which choices are gone back to, and which are not."""
+"""The search among the ways to explain a trace of etcd/raft: which choices are gone back to, and
+which are not.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +35,9 @@ def commit_alone(trace: ByHand, entries: int) -> None:
 def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Of each change it is open whether it came before or after a command: of sixteen changes, in more ways than could be tried."""
+    """Of each change it is open whether it came before or after a command: of sixteen changes, in
+    more ways than could be tried.
+    """
     trace = ByHand(1)
     trace.receive(trace.stand(1)[1])
     trace.event("BecomeLeader", 1, role="Leader")
@@ -61,7 +65,9 @@ def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(
 def test_what_was_presumed_not_to_bear_on_a_refusal_is_tried_before_it_is_final(
     right: tuple[int, int], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Two lines with two ways each, of which a later line bears but one pair; it looks the same with the other way at either alone."""
+    """Two lines with two ways each, of which a later line bears but one pair; it looks the same
+    with the other way at either alone.
+    """
     straight = etcd.ways
     trace = ByHand(1)
     for _ in range(3):

@@ -1,6 +1,8 @@
-"""Correct behaviour of etcd/raft that is easily refused, as the library's own trace spec does: each explained, and refused when it is falsified a little.
+"""Correct behaviour of etcd/raft that is easily refused, as the library's own trace spec does: each
+explained, and refused when it is falsified a little.
 
-The falsified twin differs from the trace in what the test does when `false` is set; its last line has to be the one refused.
+The falsified twin differs from the trace in what the test does when `false` is set; its last line
+has to be the one refused.
 """
 
 from __future__ import annotations
@@ -33,7 +35,9 @@ def a_message_is_delivered_twice(false: bool) -> ByHand:
 
 
 def a_restart_shows_its_term_late(false: bool) -> ByHand:
-    """InitState shows term and vote 0; the line after shows what is on disk: a vote that was delivered, in any case."""
+    """InitState shows term and vote 0; the line after shows what is on disk: a vote that was
+    delivered, in any case.
+    """
     trace = ByHand(3)
     trace.elect(2, [3])
     trace.start(3, conf=[1, 2, 3], log=3, commit=3, term=2, vote=0 if false else 2)
@@ -41,7 +45,9 @@ def a_restart_shows_its_term_late(false: bool) -> ByHand:
 
 
 def a_pre_candidate_hears_of_a_term(false: bool) -> ByHand:
-    """Pre-votes are not traced, but a refused one may raise the term, to one that somebody has reached."""
+    """Pre-votes are not traced, but a refused one may raise the term, to one that somebody has
+    reached.
+    """
     trace = ByHand(3)
     trace.elect(2, [3])
     trace.event("Ready", 1, role="PreCandidate")
@@ -50,7 +56,9 @@ def a_pre_candidate_hears_of_a_term(false: bool) -> ByHand:
 
 
 def a_call_of_an_earlier_term_is_answered(false: bool) -> ByHand:
-    """With CheckQuorum or PreVote, so that its sender learns of the later term; the answer acknowledges nothing."""
+    """With CheckQuorum or PreVote, so that its sender learns of the later term; the answer
+    acknowledges nothing.
+    """
     trace = ByHand(3)
     trace.elect(2, [3])
     late = trace.call(2, 3, 3, 1, 1)
@@ -91,7 +99,9 @@ def a_call_tells_a_commit_beyond_its_entries(false: bool) -> ByHand:
 
 
 def a_joint_configuration_is_left_by_an_entry_without_a_line(false: bool) -> ByHand:
-    """Two changes at once make it joint; the entry that ends it shows by the length of the log only."""
+    """Two changes at once make it joint; the entry that ends it shows by the length of the log
+    only.
+    """
     trace = ByHand(3)
     apply_joint_change(trace)
     joint = [["1", "2", "4"], ALL]
@@ -111,7 +121,9 @@ def a_joint_configuration_is_left_by_an_entry_without_a_line(false: bool) -> ByH
 
 
 def outgoing_voters_show_a_line_after_the_change(false: bool) -> ByHand:
-    """The line that applies it shows those before; whoever shows others then departs there, not at the change."""
+    """The line that applies it shows those before; whoever shows others then departs there, not at
+    the change.
+    """
     trace = ByHand(3)
     apply_joint_change(trace)
     trace.event("Commit", 2, conf=[["1", "2", "4"], ["1", "2"] if false else ALL])
@@ -136,7 +148,9 @@ def apply_joint_change(trace: ByHand) -> None:
 
 
 def a_snapshot_is_acknowledged(false: bool) -> ByHand:
-    """Its last position stands where other messages count entries; the answer is the one to a call."""
+    """Its last position stands where other messages count entries; the answer is the one to
+    a call.
+    """
     trace = ByHand(3)
     send_snapshot_to_new_server(trace)
     trace.send("MsgAppResp", 4, 2, index=6 if false else 5)
@@ -230,7 +244,9 @@ def a_later_snapshot_is_sent_by_the_application(false: bool) -> ByHand:
 
 
 def a_snapshot_includes_a_change_that_was_rejected(false: bool) -> ByHand:
-    """No line says that the application rejects it, but it did so before it took a snapshot, which has the configuration before it."""
+    """No line says that the application rejects it, but it did so before it took a snapshot, which
+    has the configuration before it.
+    """
     trace = ByHand(3)
     add_learner(trace)
     propose_change(trace, "3", "RemoveServer")
@@ -239,7 +255,9 @@ def a_snapshot_includes_a_change_that_was_rejected(false: bool) -> ByHand:
 
 
 def an_old_entry_is_committed_by_a_new_one(false: bool) -> ByHand:
-    """Figure 8 of the Raft paper: a majority holds an entry of an earlier term; it counts when one of the leader's term does."""
+    """Figure 8 of the Raft paper: a majority holds an entry of an earlier term; it counts when one
+    of the leader's term does.
+    """
     trace = ByHand(3)
     trace.elect(1, [2])
     trace.stand(3)
@@ -262,7 +280,9 @@ def an_old_entry_is_committed_by_a_new_one(false: bool) -> ByHand:
 
 
 def a_voter_that_knows_a_leader_refuses(false: bool) -> ByHand:
-    """Though its vote is free; without a leader it would have to vote for a log as long as its own."""
+    """Though its vote is free; without a leader it would have to vote for a log as long as
+    its own.
+    """
     trace = ByHand(5)
     rival = trace.stand(1)
     trace.elect(2, [3, 4])
@@ -296,7 +316,9 @@ def a_ready_is_not_yet_on_disk(false: bool) -> ByHand:
 
 
 def an_answer_waits_while_it_is_made_again(false: bool) -> ByHand:
-    """A call that comes twice is answered twice before the first answer leaves; an earlier call is not answered like it."""
+    """A call that comes twice is answered twice before the first answer leaves; an earlier call is
+    not answered like it.
+    """
     trace = ByHand(3)
     trace.elect(2, [3])
     first = trace.call(2, 3, 3, 1, 1)
@@ -312,7 +334,9 @@ def an_answer_waits_while_it_is_made_again(false: bool) -> ByHand:
 
 
 def pre_votes_leave_when_their_sender_follows_again(false: bool) -> ByHand:
-    """They leave with the Ready after, and are refused; who was no pre-candidate has asked for none."""
+    """They leave with the Ready after, and are refused; who was no pre-candidate has asked for
+    none.
+    """
     trace = ByHand(3)
     asked = trace.stand(2)
     trace.receive(asked[1], role="Follower" if false else "PreCandidate")
@@ -324,7 +348,9 @@ def pre_votes_leave_when_their_sender_follows_again(false: bool) -> ByHand:
 
 
 def a_write_is_torn_after_entries_were_dropped(false: bool) -> ByHand:
-    """Of a write, one entry of two is on disk; before it the application has dropped what it had applied, but nothing else."""
+    """Of a write, one entry of two is on disk; before it the application has dropped what it had
+    applied, but nothing else.
+    """
     trace = ByHand(3)
     trace.elect(2, [1])
     trace.receive(trace.take_over(trace.call(2, 1, 3, 1, 1)))
@@ -339,7 +365,9 @@ def a_write_is_torn_after_entries_were_dropped(false: bool) -> ByHand:
 
 
 def a_restart_behind_some_founding_entries(false: bool) -> ByHand:
-    """The application had applied two of three and applies the third; it had applied one at least, for it knows the founders."""
+    """The application had applied two of three and applies the third; it had applied one at least,
+    for it knows the founders.
+    """
     trace = ByHand(3)
     trace.start(3, conf=[1, 2, 3], log=3, commit=3, term=1)
     trace.ready(3)
@@ -351,7 +379,9 @@ def a_restart_behind_some_founding_entries(false: bool) -> ByHand:
 
 
 def a_snapshot_is_sent_after_a_report_of_a_lost_call(false: bool) -> ByHand:
-    """The leader was told that its call was lost, and has dropped what it would send again; the snapshot goes on from there, no earlier."""
+    """The leader was told that its call was lost, and has dropped what it would send again; the
+    snapshot goes on from there, no earlier.
+    """
     trace = ByHand(3)
     lead_in_step_with_all(trace)
     for last in (5, 6):
@@ -368,7 +398,9 @@ def a_snapshot_is_sent_after_a_report_of_a_lost_call(false: bool) -> ByHand:
 
 
 def an_acknowledgement_does_not_end_a_snapshot(false: bool) -> ByHand:
-    """What follows it is dropped, so the leader waits on, and the same acknowledgement again tells it nothing; nor does a refusal, in any case."""
+    """What follows it is dropped, so the leader waits on, and the same acknowledgement again tells
+    it nothing; nor does a refusal, in any case.
+    """
     trace = ByHand(3)
     lead_in_step_with_all(trace)
     calls = []
@@ -396,7 +428,9 @@ def an_acknowledgement_does_not_end_a_snapshot(false: bool) -> ByHand:
 
 
 def a_change_is_applied_after_a_snapshot_that_includes_it(false: bool) -> ByHand:
-    """The application was given it before, and is slow; it changes nothing any more, and is applied once."""
+    """The application was given it before, and is slow; it changes nothing any more, and is applied
+    once.
+    """
     trace = ByHand(3)
     lead_in_step_with_all(trace)
     trace.event("ChangeConf", 2, proposed=[{"nid": "4", "action": "AddLearner"}])
@@ -424,7 +458,9 @@ def a_change_is_applied_after_a_snapshot_that_includes_it(false: bool) -> ByHand
 
 
 def a_message_is_received_before_the_line_that_hands_it_out(false: bool) -> ByHand:
-    """The library's `Node` gives its Ready to the application, and logs it after; that is its next line, in any case."""
+    """The library's `Node` gives its Ready to the application, and logs it after; that is its next
+    line, in any case.
+    """
     trace = ByHand(3)
     trace.elect(2, [3])
     call = trace.send("MsgApp", 2, 3, own=(4, 5), index=3, logTerm=1, entries=1, commit=3)
@@ -515,7 +551,9 @@ def test_the_reason_names_the_terms_of_figure_8(tmp_path: Path) -> None:
 
 
 def test_what_a_server_begins_with_does_not_hang_on_lines_that_are_missing(tmp_path: Path) -> None:
-    """A trace may end while a server starts; and where its second line is wrong, its first is not."""
+    """A trace may end while a server starts; and where its second line is wrong, its first
+    is not.
+    """
     trace = ByHand(0)
     trace.start(1, conf=[1, 2], compacted=10, log=10, commit=10, term=1)
     path = tmp_path / "trace.ndjson"

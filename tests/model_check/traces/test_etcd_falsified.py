@@ -1,4 +1,6 @@
-"""Real traces of etcd/raft, falsified in one place: what can be no behaviour any more is refused."""
+"""Real traces of etcd/raft, falsified in one place: what can be no behaviour any more
+is refused.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,10 @@ GOOD = sorted(p for p in DATA.glob("*.gz") if not p.name.startswith("bad-"))
 
 
 def verdicts(path: Path, count: int, tmp_path: Path) -> Counter[str]:
-    """The verdicts on falsified copies of a trace. A copy that is wrongly accepted fails the test."""
+    """The verdicts on falsified copies of a trace.
+
+    A copy that is wrongly accepted fails the test.
+    """
     lines = read_lines(path)
     found: Counter[str] = Counter()
     for made in falsifications(lines, random.Random(path.name), count):

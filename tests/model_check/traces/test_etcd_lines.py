@@ -166,8 +166,11 @@ def test_a_damaged_archive_is_said_to_be_one(tmp_path: Path) -> None:
 
 
 JUNK = st.one_of(
-    st.none(), st.booleans(), st.integers(), st.integers(0, 12), st.sampled_from([2**40, 2**63 - 1, 2**64]), st.floats(), st.text(max_size=5),
-    st.sampled_from(["0", "1", "9", "Ready", "InitState", "StateLeader", "MsgSnap"]), st.lists(st.text(max_size=2), max_size=3), st.just({}),
+    st.none(), st.booleans(), st.integers(), st.integers(0, 12), st.sampled_from([2**40, 2**63 - 1,
+    2**64]), st.floats(), st.text(max_size=5),
+    st.sampled_from(["0", "1", "9", "Ready", "InitState", (
+"StateLeader"
+), "MsgSnap"]), st.lists(st.text(max_size=2), max_size=3), st.just({}),
 )  # fmt: skip
 REAL = (
     gzip.decompress(

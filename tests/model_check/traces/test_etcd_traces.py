@@ -1,4 +1,6 @@
-"""Traces of etcd/raft: correct runs are explained, planted mistakes and falsified lines are refused where they show."""
+"""Traces of etcd/raft: correct runs are explained, planted mistakes and falsified lines are refused
+where they show.
+"""
 
 from __future__ import annotations
 
@@ -84,12 +86,25 @@ def test_the_librarys_own_example_is_explained_in_time() -> None:
 
 REASONS = {
     "ack-plus-one": "node 1's MsgAppResp to node 3 has index 11; it must have index 10",
-    "commit-joint": "node 4 must not commit entry 12: it is known to be on only 2 of 4 old voters (1 and 4), and a majority is 3",
-    "commit-minority": "node 3 must not commit entry 10: it is known to be on only 1 of 3 voters (3), and a majority is 2",
-    "conf-pending": "node 3 must not append another change of members: the one at entry 20 is not applied yet",
-    "leader-minority": "node 5 must not become leader of term 2: it has the votes of only 2 of 5 voters (1 and 5), and a majority is 3",
+    "commit-joint": (
+        "node 4 must not commit entry 12: it is known to be on only 2 of 4 old voters (1 and 4), "
+        "and a majority is 3"
+    ),
+    "commit-minority": (
+        "node 3 must not commit entry 10: it is known to be on only 1 of 3 voters (3), "
+        "and a majority is 2"
+    ),
+    "conf-pending": (
+        "node 3 must not append another change of members: the one at entry 20 is not applied yet"
+    ),
+    "leader-minority": (
+        "node 5 must not become leader of term 2: it has the votes of only 2 of 5 voters (1 and "
+        "5), and a majority is 3"
+    ),
     "no-truncation": "node 5's log must have 45 entries in this line, not 50",
-    "second-vote": "node 3 must not vote for node 2 in term 4: it already voted for node 3 in this term",
+    "second-vote": (
+        "node 3 must not vote for node 2 in term 4: it already voted for node 3 in this term"
+    ),
     "snapshot-uncommitted": "node 2 comes up with commit 83, but its disk held commit 79",
     "vote-lost": "node 1 comes up with vote 0, but its disk held vote 3",
 }
@@ -115,7 +130,8 @@ def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: 
     m = lines_of_text(path)[line - 1]["event"]["msg"]
     sent = f"node {m['from']} never sent this MsgAppResp to node {m['to']} before line {line}"
     assert re.fullmatch(
-        rf"no matching send: {sent}. The nearest send, line \d+, has index {m['index'] - 3}; this line has index {m['index']}",
+        rf"no matching send: {sent}. The nearest send, line \d+, has index {m['index'] - 3}; "
+        rf"this line has index {m['index']}",
         invalid_line.reason.why,
     )
 
@@ -253,6 +269,8 @@ def test_what_a_refused_way_has_done_is_undone(monkeypatch: pytest.MonkeyPatch) 
 def test_a_search_that_blames_nothing_refuses_what_can_be_explained(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """What is likelier at a choice of this trace is wrong; that a later line depends on it must not be lost."""
+    """What is likelier at a choice of this trace is wrong; that a later line depends on it must not
+    be lost.
+    """
     monkeypatch.setattr(etcd.TraceChecker, "_depends_on", lambda *_: frozenset())
     assert check_trace(DATA / "rejectconf+learner-9100273.ndjson.gz", "etcd").verdict == "invalid"

@@ -1,4 +1,6 @@
-"""A trace with any one field of any one line falsified is refused, or what it then says is another correct behaviour: the table says which."""
+"""A trace with any one field of any one line falsified is refused, or what it then says is another
+correct behaviour: the table says which.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +29,10 @@ from tests.model_check.traces.ionian_traces import eventful
 
 IGNORED = "whoever receives a message may ignore it"
 COMPACTED = "a server may take a snapshot of what it knows to be committed at any time"
-ABDICATES = "a candidate or a leader may give up at any time, here shortly before it crashes or the run ends"
+ABDICATES = (
+    "a candidate or a leader may give up at any time, here shortly before it crashes or "
+    "the run ends"
+)
 OTHER_RECEIVER = "the message went to another server, and was lost on the way"
 SENT_TOO = "the other server has sent this, too, and messages may arrive again"
 LATER = "a server may know later what is committed"
@@ -61,15 +66,30 @@ CORRECT_OTHERWISE = {
     "receive append_entries: message.prev_log_index": SENT_TOO,
     "send request_vote: message.to": OTHER_RECEIVER,
     "send append_entries: message.to": OTHER_RECEIVER,
-    "send append_entries: message.prev_log_index": "a heartbeat that is lost may have begun elsewhere: next_index is the leader's guess",
-    "send append_entries: message.leader_commit": "the leader has sent this call before, and may send it again",
+    "send append_entries: message.prev_log_index": (
+        "a heartbeat that is lost may have begun elsewhere: next_index is the leader's guess"
+    ),
+    "send append_entries: message.leader_commit": (
+        "the leader has sent this call before, and may send it again"
+    ),
     "send append_entries: message.entries": "a call that is lost may have had fewer entries",
     "send append_reply: message.to": OTHER_RECEIVER,
-    "send append_reply: message.match_index": "the server has given this answer before, and may give it again",
-    REFUSAL: "a follower may reject what it could accept: that promises nothing, and costs only progress",
-    "send vote_reply: message.term": "a vote denied says nothing but a term, which the server has reached",
-    "write: event": "a write that ends too early is not noticed where nothing is sent before the next one",
-    "written: node": "both servers are writing, and the write of the one is done instead of the other's, which then crashes",
+    "send append_reply: message.match_index": (
+        "the server has given this answer before, and may give it again"
+    ),
+    REFUSAL: (
+        "a follower may reject what it could accept: that promises nothing, and costs only progress"
+    ),
+    "send vote_reply: message.term": (
+        "a vote denied says nothing but a term, which the server has reached"
+    ),
+    "write: event": (
+        "a write that ends too early is not noticed where nothing is sent before the next one"
+    ),
+    "written: node": (
+        "both servers are writing, and the write of the one is done instead of the other's, "
+        "which then crashes"
+    ),
     "written: event": "a write that never ends: nobody hears of what waits for it before the crash",
 }
 """The fields of which some other values are those of another behaviour of the spec, and which."""
@@ -181,7 +201,9 @@ def test_every_field_of_every_kind_is_in_the_run() -> None:
 
 
 def _unnoticed(name: str, count: int, values: int) -> tuple[list[tuple[int, Any]], int]:
-    """The lines at which, and the values with which, a falsified field is not noticed; and how many were tried."""
+    """The lines at which, and the values with which, a falsified field is not noticed; and how many
+    were tried.
+    """
     tried = [
         (at, value, _verdict(lines))
         for at in _spread(_fields()[name], count)

@@ -1,4 +1,6 @@
-"""What is no trace in Ionian's own format: an error that names line and field, whatever a file holds."""
+"""What is no trace in Ionian's own format: an error that names line and field, whatever a file
+holds.
+"""
 
 from __future__ import annotations
 
@@ -35,8 +37,12 @@ from tests.model_check.traces.ionian_traces import (
     step,
 )
 
-NAMES = "1: nodes must be a list of 1 to 15 different names. A name is a number below 2⁶⁴, or a text of 1 to 300 printable characters"
-HEADER_TO_COPY = """1: the first line must be a header. Copy this one, and put in the names of your nodes:
+NAMES = (
+    "1: nodes must be a list of 1 to 15 different names. A name is a number below 2⁶⁴, "
+    "or a text of 1 to 300 printable characters"
+)
+HEADER_TO_COPY = """1: the first line must be a header. Copy this one, \
+and put in the names of your nodes:
   {"format": "ionian", "version": 1, "nodes": ["a", "b", "c"]}"""
 NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
 ROOT = Path(__file__).parents[3]
@@ -124,7 +130,8 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
         (step("a", term=-1), "term must be from 0 to 2⁶³ - 1; got -1"),
         (
             step("a", last_log_index=-1),
-            "last_log_index must be 0 or more; got -1. The first entry has index 1, and an empty log has last_log_index 0",
+            "last_log_index must be 0 or more; got -1. The first entry has index 1, "
+            "and an empty log has last_log_index 0",
         ),
         (step("a", term=10**100), f"term must be from 0 to 2⁶³ - 1; got 1{'0' * 36}..."),
         (step("a", term=1 << 40), "term must be below 2⁴⁰; got 1099511627776"),
@@ -155,7 +162,8 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
         (without(VOTE, "message"), "message is missing; it must be an object"),
         (
             with_message(VOTE, kind="vote"),
-            'message.kind must be one of request_vote, vote_reply, append_entries, append_reply, install_snapshot; got "vote"',
+            "message.kind must be one of request_vote, vote_reply, append_entries, append_reply, "
+            'install_snapshot; got "vote"',
         ),
         (with_message(VOTE, to="c"), 'message.to must be the node of this line, "b"'),
         (with_message(CALLED, **{"from": "c"}), 'message.from must be the node of this line, "a"'),
@@ -178,7 +186,8 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
         ),
         (
             with_message(CALLED, entries=[[1, "x", 0]]),
-            'message.entries must be a list of terms or of [term, "command"] pairs; got [1, "x", 0] in it',
+            'message.entries must be a list of terms or of [term, "command"] pairs; '
+            'got [1, "x", 0] in it',
         ),
         ({**CALLED, "entries": [1]}, 'unknown field "entries"; put your own data into `note`'),
     ],
@@ -188,7 +197,10 @@ def test_a_line_that_is_none(line: dict[str, Any], message: str, tmp_path: Path)
 
 
 def test_what_a_start_cannot_show(tmp_path: Path) -> None:
-    message = 'entries is not allowed in a `start` when the header says "writes": "logged"; list new entries in the line that appends them'
+    message = (
+        'entries is not allowed in a `start` when the header says "writes": "logged"; '
+        "list new entries in the line that appends them"
+    )
     assert refused_with(lines(LOGGED, start("a", entries=[1])), tmp_path) == f"2: {message}"
 
 

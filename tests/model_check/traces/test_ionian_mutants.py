@@ -1,4 +1,6 @@
-"""Mistakes planted in `impl/raft` show in the traces of simulated clusters: refused, by the step of the spec that one would expect."""
+"""Mistakes planted in `impl/raft` show in the traces of simulated clusters: refused, by the step of
+the spec that one would expect.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +18,9 @@ from tests.conformance.mutants import MUTANTS, REPOSITORY, planted
 
 @dataclass(frozen=True)
 class Shows:
-    """In which run a mistake shows: a short or a long one, and its seed; by which step it is refused, at which kind of line."""
+    """In which run a mistake shows: a short or a long one, and its seed; by which step it is
+    refused, at which kind of line.
+    """
 
     seed: int
     action: str
@@ -81,7 +85,9 @@ KNOWS_LESS = (
 NOT_SHOWN = {
     "an old AppendReply lowers match_index": KNOWS_LESS,
     "probing a follower resets its match_index": KNOWS_LESS,
-    "a vote is not saved if the term stays the same": "hands out Readys without end; nothing in them is wrong",
+    "a vote is not saved if the term stays the same": (
+        "hands out Readys without end; nothing in them is wrong"
+    ),
     "entries are applied before they are committed": "a trace does not show what is applied",
     "a leader answers a read without confirming its leadership": "a trace does not show reads",
     "a new leader answers reads before its first entry is committed": "a trace does not show reads",
@@ -91,13 +97,17 @@ NOT_SHOWN = {
     "the entries of a restored snapshot are applied again": "a trace does not show what is applied",
     "the election timer is not reset": "costs progress, not safety",
     "probing a follower never reaches the matching entry": "costs progress, not safety",
-    "logs are compared by length before last term": "takes a voter whose log is shorter and of a later term: rarer than these runs",
+    "logs are compared by length before last term": (
+        "takes a voter whose log is shorter and of a later term: rarer than these runs"
+    ),
     "a candidate counts a vote of an earlier term": RARE,
     "AppendReply of an earlier term is accepted": RARE,
     "a follower does not check prev_log_term": RARE,
     "an old snapshot replaces a newer state": RARE,
     "a snapshot replaces a longer log": RARE,
-    "a finished write counts for entries that replaced it": "needs a leader whose own entries are replaced while it writes them, and that crashes then",
+    "a finished write counts for entries that replaced it": (
+        "needs a leader whose own entries are replaced while it writes them, and that crashes then"
+    ),
 }
 """What `ionian refine impl raft` finds and these few runs do not."""
 

@@ -1,4 +1,6 @@
-"""Traces in Ionian's own format: correct runs are explained, wrong lines are refused where they show."""
+"""Traces in Ionian's own format: correct runs are explained, wrong lines are refused where they
+show.
+"""
 
 from __future__ import annotations
 
@@ -132,7 +134,9 @@ def test_a_server_may_ignore_whatever_it_receives(tmp_path: Path) -> None:
 
 
 def test_several_steps_of_the_spec_in_one_line(tmp_path: Path) -> None:
-    """A leader takes three commands and sends them at once; one answer commits them all; a follower's term jumps."""
+    """A leader takes three commands and sends them at once; one answer commits them all; a
+    follower's term jumps.
+    """
     three = [[1, "x"], [1, "y"], 1]
     state = {"last_log_index": 3, "last_log_term": 1}
     lines = [
@@ -259,7 +263,9 @@ def test_a_server_forgets_nothing_and_finds_nothing_new(
 
 
 def test_what_was_written_before_the_line_was_logged(tmp_path: Path) -> None:
-    """A crash between the write and the line: a vote, a call's first entry, a leader's own entry."""
+    """A crash between the write and the line: a vote, a call's first entry, a leader's
+    own entry.
+    """
     vote = [*ELECTION[:5], start("b", **FOLLOWS)]
     two = call("b", [[1, "x"], [1, "y"]])
     appended = step("a", **LEADS, last_log_index=2, last_log_term=1, entries=[[1, "x"], [1, "y"]])
@@ -270,7 +276,9 @@ def test_what_was_written_before_the_line_was_logged(tmp_path: Path) -> None:
 
 
 def test_a_crash_undoes_what_was_not_written(tmp_path: Path) -> None:
-    """With writes logged: b votes and crashes before, in the middle of, or after the write; in the middle, the vote may be there or not."""
+    """With writes logged: b votes and crashes before, in the middle of, or after the write; in the
+    middle, the vote may be there or not.
+    """
     asked = [
         *ELECTION[:4],
         {"event": "write", "node": "a"},
@@ -298,7 +306,9 @@ def test_a_crash_undoes_what_was_not_written(tmp_path: Path) -> None:
 
 
 def test_several_writes_may_be_under_way(tmp_path: Path) -> None:
-    """The oldest one is done first: b's vote, then the call; a crash in between keeps the vote, and of the call all or nothing."""
+    """The oldest one is done first: b's vote, then the call; a crash in between keeps the vote, and
+    of the call all or nothing.
+    """
     a_wrote = [
         *ELECTION[:4],
         {"event": "write", "node": "a"},
@@ -405,7 +415,10 @@ def test_two_votes_in_a_term(tmp_path: Path) -> None:
         tmp_path,
         line=12,
         action="handle_request_vote",
-        conjunct='self.voted_for[n] is None or self.voted_for[n] == m.candidate or not in_force("vote once per term")',
+        conjunct=(
+            'self.voted_for[n] is None or self.voted_for[n] == m.candidate or not in_force("vote '
+            'once per term")'
+        ),
     )
     assert why == "b must not vote for c in term 1: it already voted for a in this term"
 
@@ -514,7 +527,9 @@ def test_an_answer_of_an_earlier_term_does_not_count(tmp_path: Path) -> None:
 
 
 def test_entries_do_not_follow_on_an_entry_of_another_term(tmp_path: Path) -> None:
-    """a has an entry of term 1 that nobody else has; c leads term 2 and sends what comes after its own first entry."""
+    """a has an entry of term 1 that nobody else has; c leads term 2 and sends what comes after its
+    own first entry.
+    """
     asked = message("request_vote", "c", "b", 2, last_log_index=0, last_log_term=0)
     voted = message("vote_reply", "b", "c", 2, vote_granted=True)
     second = message(
@@ -539,7 +554,10 @@ def test_entries_do_not_follow_on_an_entry_of_another_term(tmp_path: Path) -> No
         send(second),
         receive(second, term=2, last_log_index=2, last_log_term=2),
     ]
-    conjunct = 'self.term_at(n, m.prev_log_index) == m.prev_log_term or not in_force("AppendEntries consistency check")'
+    conjunct = (
+        'self.term_at(n, m.prev_log_index) == m.prev_log_term or not in_force("AppendEntries '
+        'consistency check")'
+    )
     assert_refused(
         [HEADER, *lines], tmp_path, line=17, action="handle_append_entries", conjunct=conjunct
     )
@@ -628,8 +646,8 @@ def test_the_format_is_found_and_the_report_names_everything(
     shown = " ".join(capsys.readouterr().out.split())
     assert f"VALID {good}: 13 events match the spec" in shown
     assert (
-        "a must not become leader of term 1: it has the votes of only 1 of 3 nodes (a), and a majority is 2."
-        in shown
+        "a must not become leader of term 1: it has the votes of only 1 of 3 nodes (a), "
+        "and a majority is 2." in shown
     )
     assert (
         "rule: A candidate needs the votes of a majority to become leader (Raft, section 5.2)."

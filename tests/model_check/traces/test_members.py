@@ -1,4 +1,6 @@
-"""Changes of members: who votes follows from each node's log, and each rule for a change is kept."""
+"""Changes of members: who votes follows from each node's log, and each rule for a change
+is kept.
+"""
 
 from __future__ import annotations
 
@@ -93,15 +95,18 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
     [
         (
             [*ADDED, commits(2)],
-            "a must not commit entry 2: it is known to be on only 2 of 4 voters (a and b), and a majority is 3",
+            "a must not commit entry 2: it is known to be on only 2 of 4 voters (a and b), "
+            "and a majority is 3",
         ),
         (
             [*BEGIN, appended(JOINT), *held_by("d", JOINT), commits(2)],
-            "a must not commit entry 2: it is known to be on only 1 of 3 old voters (a), and a majority is 2",
+            "a must not commit entry 2: it is known to be on only 1 of 3 old voters (a), "
+            "and a majority is 2",
         ),
         (
             [*BEGIN, appended(JOINT), *held_by("b", JOINT), commits(2)],
-            "a must not commit entry 2: it is known to be on only 1 of 3 voters (a), and a majority is 2",
+            "a must not commit entry 2: it is known to be on only 1 of 3 voters (a), "
+            "and a majority is 2",
         ),
         (
             [
@@ -109,7 +114,8 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
                 *held_by("b", JOINT, END)[:3],
                 receive(stored("b", 3), **LEADS, **THREE, commit_index=3),
             ],
-            "a must not commit entry 3: it is known to be on only 1 of 3 voters (a), and a majority is 2",
+            "a must not commit entry 3: it is known to be on only 1 of 3 voters (a), "
+            "and a majority is 2",
         ),
         (
             [
@@ -120,7 +126,8 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
                 send(B_GETS),
                 receive(B_GETS, term=2, voted_for="b", role="leader", **TWO, commit_index=1),
             ],
-            "b must not become leader of term 2: it has the votes of only 2 of 4 voters (b and c), and a majority is 3",
+            "b must not become leader of term 2: it has the votes of only 2 of 4 voters (b and c), "
+            "and a majority is 3",
         ),
         (
             [*BEGIN, appended(ADD), appended(change("abcde"), last_log_index=3)],
@@ -140,7 +147,8 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
         ),
         (
             [*BEGUN, appended(change("ad"), last_log_index=3, commit_index=2)],
-            "a must first end the joint configuration: the next one must have the voters a, d and e",
+            "a must first end the joint configuration: "
+            "the next one must have the voters a, d and e",
         ),
     ],
     ids=[
@@ -164,7 +172,9 @@ def test_a_broken_rule(lines: list[Line], why: str, tmp_path: Path) -> None:
 
 
 def test_a_restarted_node_knows_its_configuration(tmp_path: Path) -> None:
-    """Also in a trace that begins with it: then the header says who votes, and messages tell of later changes."""
+    """Also in a trace that begins with it: then the header says who votes, and messages tell of
+    later changes.
+    """
     disk = {"term": 1, "last_log_index": 2, "last_log_term": 1, "commit_index": 0}
     starts = [
         start("a", **disk, voted_for="a"),
@@ -186,9 +196,9 @@ def test_a_restarted_node_knows_its_configuration(tmp_path: Path) -> None:
         [FIVE, *starts, *asks, receive(told, term=2, voted_for="b"), wins], tmp_path
     ).invalid_line
     assert found is not None
-    assert (
-        found.reason.why
-        == "b must not become leader of term 2: it has the votes of only 2 of 4 voters (b and c), and a majority is 3"
+    assert found.reason.why == (
+        "b must not become leader of term 2: it has the votes of only 2 of 4 voters (b and c), "
+        "and a majority is 3"
     )
 
 
@@ -217,7 +227,10 @@ RECORDED = Path("tests/data/correct-rafts/changes-of-members.ndjson.gz")
 
 
 def test_a_recorded_run_of_pysyncobj(tmp_path: Path) -> None:
-    """A member that was added later leads, and another one is added and removed. With another first change, the run is invalid: there, or where e counts."""
+    """A member that was added later leads, and another one is added and removed.
+
+    With another first change, the run is invalid: there, or where e counts.
+    """
     assert check_trace(RECORDED).verdict == "valid"
     text = gzip.decompress(RECORDED.read_bytes()).decode()
     for voters, line in (('["a", "b", "d", "e"]', 121), ('["a", "b", "c", "d"]', 206)):
@@ -234,7 +247,8 @@ def test_a_recorded_run_of_pysyncobj(tmp_path: Path) -> None:
         (
             {"voters": ["a", "f"]},
             ADD,
-            '1: voters must be a list of one or more different nodes from the header; got ["a", "f"]',
+            "1: voters must be a list of one or more different nodes from the header; "
+            'got ["a", "f"]',
         ),
         (
             {"voters": []},
@@ -244,18 +258,21 @@ def test_a_recorded_run_of_pysyncobj(tmp_path: Path) -> None:
         (
             {},
             [1, {"voters": ["a", "a"]}],
-            '2: entries[].voters must be a list of one or more different nodes from the header; got ["a", "a"]',
+            "2: entries[].voters must be a list of one or more different nodes from the header; "
+            'got ["a", "a"]',
         ),
         (
             {},
             [1, {"voters": [["a"]]}],
-            '2: entries[].voters must be a list of one or more different nodes from the header; got [["a"]]',
+            "2: entries[].voters must be a list of one or more different nodes from the header; "
+            'got [["a"]]',
         ),
         ({}, [1, {"old_voters": ["a"]}], "2: entries[].voters is missing; it must be a list"),
         (
             {},
             [1, {"learners": ["a"]}],
-            '2: entries must be a list of terms or of [term, "command"] pairs; got [1, {"learners": ["a"]}] in it',
+            '2: entries must be a list of terms or of [term, "command"] pairs; '
+            'got [1, {"learners": ["a"]}] in it',
         ),
     ],
 )

@@ -1,4 +1,6 @@
-"""`trace merge` puts the files of several nodes into one trace, and `trace validate -` reads it from standard input."""
+"""`trace merge` puts the files of several nodes into one trace, and `trace validate -` reads it
+from standard input.
+"""
 
 from __future__ import annotations
 
@@ -90,7 +92,9 @@ def test_a_bug_is_found_in_the_merged_trace(path: Path, tmp_path: Path) -> None:
 
 
 def test_a_message_that_no_file_sends_is_left_to_the_check(tmp_path: Path) -> None:
-    """Nothing is waited for in vain, and no line is lost, though b has logged its reply too late."""
+    """Nothing is waited for in vain, and no line is lost, though b has logged its reply
+    too late.
+    """
     lines = [
         *REPLICATION[:-2],
         REPLICATION[-1],

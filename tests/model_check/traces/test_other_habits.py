@@ -1,4 +1,7 @@
-"""Safe habits of MicroRaft and hashicorp/raft are valid. Each stands beside the bug that looks like it."""
+"""Safe habits of MicroRaft and hashicorp/raft are valid.
+
+Each stands beside the bug that looks like it.
+"""
 
 from __future__ import annotations
 

@@ -76,47 +76,85 @@ def reason(lines: list[Line], folder: Path) -> Any:
     [
         (
             [*C_STANDS, receive(LATER, term=2, voted_for="c", **X)],
-            "b must not vote for c: c's log (last term 0, index 0) is behind b's (last term 1, index 1)",
+            "b must not vote for c: c's log (last term 0, index 0) is behind b's (last term "
+"1, index 1)",
             "5.4.1",
         ),
-        ([*ELECTION, step("b", term=1, voted_for="c")], "b must not vote for c here: this line does not receive a request_vote from c", "5.2"),
+        ([*ELECTION, step("b", term=1, voted_for="c")], (
+"b must not vote for c here: this line does not receive a request_vote from c"
+), "5.2"),
         ([*ELECTION, step("b", term=1)], "b must not forget that it voted for a in term 1", "5.2"),
         ([*ELECTION, step("b")], "b's term must not fall from 1 to 0", "5.1"),
-        ([*ELECTION, step("c", term=1, voted_for="b", role="candidate")], "c must not be candidate of term 1 with voted_for b", "5.2"),
-        ([*ELECTION, step("c", term=7)], "c must not be in term 7: no node has started that term", "5.2"),
-        ([*STARTS, step("a", term=2, voted_for="a", role="candidate")], "a must not go from term 0 to term 2: a candidate's term goes up by one", "5.2"),
+        ([*ELECTION, step("c", term=1, voted_for="b", role="candidate")], (
+"c must not be candidate of term 1 with voted_for b"
+), "5.2"),
+        ([*ELECTION, step("c", term=7)], (
+"c must not be in term 7: no node has started that term"
+), "5.2"),
+        ([*STARTS, step("a", term=2, voted_for="a", role="candidate")], (
+"a must not go from term 0 to term 2: a candidate's term goes up by one"
+), "5.2"),
         (
             [*ELECTION, step("c", term=5, voted_for="c", role="candidate")],
-            "c must not go from term 0 to term 5: a candidate's term goes up by one, and the latest term so far is 1",
+            "c must not go from term 0 to term 5: a candidate's term goes up by one, "
+"and the latest term so far is 1",
             "5.2",
         ),
-        ([*STARTS, step("a", term=2, role="candidate")], "a must not be candidate of term 2 with voted_for null", "5.2"),
-        ([*STARTS, step("a", voted_for="a", role="candidate")], "a must start a new term to become candidate: it is in term 0 already", "5.2"),
+        ([*STARTS, step("a", term=2, role="candidate")], (
+"a must not be candidate of term 2 with voted_for null"
+), "5.2"),
+        ([*STARTS, step("a", voted_for="a", role="candidate")], (
+"a must start a new term to become candidate: it is in term 0 already"
+), "5.2"),
         ([*C_STANDS, step("c", **LEADS)], "c's term must not fall from 2 to 1", "5.1"),
-        ([*C_LEADS, receive(HEARTBEAT, **LEADS, commit_index=1)], "a's term must be 2 in this line, not 1", "5.1"),
-        ([*ELECTION, send(call("b", [], prev=5))], "a must not send prev_log_index 5: its log ends at entry 0", "Figure 2"),
-        ([*ELECTION, step("b", **FOLLOWS, role="leader")], "b must not become leader: it is a follower in term 1, not a candidate", "5.2"),
-        ([*ELECTION, step("b", **FOLLOWS, **X, entries=[1])], "b must not append an entry of its own: it is a follower in term 1, not the leader", "5.3"),
-        ([*ELECTION, step("b", **FOLLOWS, **X)], "b's last_log_index must be 0 in this line, not 1", "5.3"),
-        ([*BOTH_ON_B, receive(FIRST, **FOLLOWS, **X, commit_index=1)], "b must not delete entry 2: this append_entries does not conflict with it", "Figure 2"),
-        ([*BOTH_ON_B, step("b", **FOLLOWS, **TWO)], "b's commit_index must not fall from 1 to 0", "Figure 2"),
+        ([*C_LEADS, receive(HEARTBEAT, **LEADS, commit_index=1)], (
+"a's term must be 2 in this line, not 1"
+), "5.1"),
+        ([*ELECTION, send(call("b", [], prev=5))], (
+"a must not send prev_log_index 5: its log ends at entry 0"
+), "Figure 2"),
+        ([*ELECTION, step("b", **FOLLOWS, role="leader")], (
+"b must not become leader: it is a follower in term 1, not a candidate"
+), "5.2"),
+        ([*ELECTION, step("b", **FOLLOWS, **X, entries=[1])], (
+"b must not append an entry of its own: it is a follower in term 1, not the leader"
+), "5.3"),
+        ([*ELECTION, step("b", **FOLLOWS, **X)], (
+"b's last_log_index must be 0 in this line, not 1"
+), "5.3"),
+        ([*BOTH_ON_B, receive(FIRST, **FOLLOWS, **X, commit_index=1)], (
+"b must not delete entry 2: this append_entries does not conflict with it"
+), "Figure 2"),
+        ([*BOTH_ON_B, step("b", **FOLLOWS, **TWO)], (
+"b's commit_index must not fall from 1 to 0"
+), "Figure 2"),
         (
             [*BOTH_ON_B[:-1], receive(SECOND, **FOLLOWS, **TWO, commit_index=2)],
-            "b must not set commit_index to 2: this append_entries has leader_commit 1 and covers the log up to entry 2",
+            "b must not set commit_index to 2: this append_entries has leader_commit 1 and covers "
+"the log up to entry 2",
             "Figure 2",
         ),
         (
-            [*ELECTION, step("a", **LEADS, **TWO, entries=[1, 1]), send(call("b", [1], prev=1)), receive(call("b", [1], prev=1), **FOLLOWS, **TWO)],
-            "b must reject this append_entries: its prev_log_index is 1, but b's log ends at entry 0. The line shows last_log_index 2 instead of 0",
+            [*ELECTION, step((
+"a"
+), **LEADS, **TWO, entries=[1, 1]), send(call((
+"b"
+), [1], prev=1)), receive(call("b", [1], prev=1), **FOLLOWS, **TWO)],
+            "b must reject this append_entries: its prev_log_index is 1, but b's log ends at entry "
+"0. The line shows last_log_index 2 instead of 0",
             "5.3",
         ),
-        ([*ELECTION, send(call("b", [[1, "x"]]))], "a must not send entry 1: its log ends at entry 0", "Figure 2"),
+        ([*ELECTION, send(call("b", [[1, "x"]]))], (
+"a must not send entry 1: its log ends at entry 0"
+), "Figure 2"),
         (
             [*REPLICATION, send(call("c", [[1, "z"]], commit=1))],
             'a\'s append_entries to c has entries[0] [1, "z"]; it must have entries[0] [1, "x"]',
             "Figure 2",
         ),
-        ([*REPLICATION, start("b", voted_for="a", **X)], "b comes up with term 0, but its disk held term 1", "Figure 2"),
+        ([*REPLICATION, start("b", voted_for="a", **X)], (
+"b comes up with term 0, but its disk held term 1"
+), "Figure 2"),
     ],
     ids=lambda v: v if isinstance(v, str) else "",
 )  # fmt: skip
@@ -158,7 +196,9 @@ def test_a_promise_before_the_write(tmp_path: Path) -> None:
 
 
 def test_every_rule_of_the_specs_has_a_sentence_with_its_section() -> None:
-    """Reports cite them by name; those of Raft can be removed by the command that the report proposes."""
+    """Reports cite them by name; those of Raft can be removed by the command that the report
+    proposes.
+    """
     names = {name for protocol in (Raft, DeployedRaft, EtcdRaft) for _, name in protocol.ir.rules}
     assert names == NAMED.keys()
     assert {name for _, name in Raft.ir.rules} <= {e.rule for e in experiments_for(Raft)}

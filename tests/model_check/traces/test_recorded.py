@@ -19,7 +19,8 @@ INVALID = {
     "consul/issue-697": (145, "a must delete entries 28 to 46: its entry 27 is of term 1"),
     "consul/stale-entries-sent": (
         529,
-        'd must not send [1, "0:never-committed0"] as entry 7: e\'s install_snapshot has replaced it',
+        'd must not send [1, "0:never-committed0"] as entry 7: '
+        "e's install_snapshot has replaced it",
     ),
     "recorded/hashicorp-raft/refused-torn-call-of-a-deposed-leader": (
         416,

@@ -24,7 +24,10 @@ from tests.model_check.traces.random_traces import ETCD, changed
 
 
 def old_cluster(last):
-    """b is far behind, and gets a snapshot. The leader has restarted, and commits everything anew."""
+    """b is far behind, and gets a snapshot.
+
+    The leader has restarted, and commits everything anew.
+    """
     leads = {
         "term": 3,
         "voted_for": "a",

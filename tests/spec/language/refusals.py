@@ -1,6 +1,7 @@
 """What the tests of refusals share: a protocol to add a case to, and the check of the place.
 
-In each case `«` stands where the message must point; a case without one points to the top of the file.
+In each case `«` stands where the message must point; a case without one points to the top of the
+file.
 """
 
 from __future__ import annotations
@@ -107,7 +108,9 @@ BARE = "`{n}` is a plain Python set, which can change later; write Set({n})"
 
 
 def refusal(load: Callable[[str], ModuleType], marked: str) -> tuple[str, str]:
-    """The message that a marked text is refused with, and the place `file:line:column: ` where it should point."""
+    """The message that a marked text is refused with, and the place `file:line:column: ` where it
+    should point.
+    """
     before, mark, _ = marked.partition("«")
     line, column = (before.count("\n") + 1, len(before) - before.rfind("\n")) if mark else (1, 1)
     with pytest.raises(SpecError) as caught:

@@ -1,4 +1,7 @@
-"""Channels, constants of the scope and rings mean what their names say. Random protocols compare the engines on them."""
+"""Channels, constants of the scope and rings mean what their names say.
+
+Random protocols compare the engines on them.
+"""
 
 from __future__ import annotations
 
@@ -102,7 +105,8 @@ def test_duplicates_do_not_hide_a_deadlock(load_spec):
     [
         (
             {"channel_slot": 1},
-            "reordering in `net` needs room for two messages in a channel; write channel_slot=2 or more",
+            "reordering in `net` needs room for two messages in a channel; "
+            "write channel_slot=2 or more",
         ),
         ({"k": 4}, r"Number\(4\) lies outside the scope; write number=4 or more"),
         ({"k": -1}, "at least 0, got -1"),

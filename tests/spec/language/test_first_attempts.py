@@ -1,4 +1,7 @@
-"""What one writes first when porting a protocol. Each attempt is accepted, or refused with advice that works. All engines then agree on it."""
+"""What one writes first when porting a protocol.
+
+Each attempt is accepted, or refused with advice that works. All engines then agree on it.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +75,9 @@ class P(Protocol):
 
 @dataclass(frozen=True)
 class Attempt:
-    """The parts of a spec that differ from the usual ones. `type` and `initial` are those of the variable `v`."""
+    """The parts of a spec that differ from the usual ones. `type` and `initial` are those of the
+    variable `v`.
+    """
 
     act: str = "self.x = self.x + 1"
     invariant: str = "True"
@@ -92,10 +97,16 @@ NOT_EMPTY = "require(self.q.last > 0)\n"
 MESSAGES = {"type": "Set[M]", "initial": "Set()"}
 SLOTS = {"type": "Map[Num, Option[Node]]", "initial": "Map({k: None for k in Num})"}
 SHIFT = "self.v = Map({k: self.v[k + 1] if k < 2 else None for k in Num})\nself.v[Num(2)] = n"
-OVERLAP = "all(any(n in b for n in a) for a in {0} for b in {0} if is_majority(a, self.s) and is_majority(b, Set(Node)))"
+OVERLAP = (
+    "all(any(n in b for n in a) for a in {0} for b in {0} if is_majority(a, "
+    "self.s) and is_majority(b, Set(Node)))"
+)
 
 PAIRS = "EDGES = {(Num(0), Num(1)), (Num(1), Num(3)), (Num(2), Num(0)), (Num(2), Num(3))}"
-RECORDS = "@record\nclass E:\n    a: Num\n    b: K\nEDGES = [E(Num(2), K.B), E(Num(0), K.A), E(Num(1), K.B)]"
+RECORDS = (
+    "@record\nclass E:\n    a: Num\n    b: K\n"
+    "EDGES = [E(Num(2), K.B), E(Num(0), K.A), E(Num(1), K.B)]"
+)
 SUCCESSORS = "NEXT = {Num(0): {Num(1), Num(2)}, Num(1): {Num(3)}, Num(2): set(), Num(3): {Num(0)}}"
 NUMBERS = {"type": "Set[Num]", "initial": "Set()"}
 KINDS = {"type": "Map[K, Num]", "initial": "Map({K.B: Num(1), K.A: Num(0)})"}

@@ -111,7 +111,10 @@ BROKEN = {
         "    @invariant\n    def alive(self) -> bool: return self.up",
     ),
     "diamond": lock(
-        below=f"class A(Lock): pass\nclass B(Lock, variant=True):\n    def acquire{GRAB}\nclass Lock(A, B): pass"
+        below=(
+            f"class A(Lock): pass\nclass B(Lock, variant=True):\n    def acquire{GRAB}\n"
+            "class Lock(A, B): pass"
+        )
     ),
     "hook without super": lock(
         "class Quiet:\n    def __init_subclass__(cls): pass",
@@ -222,7 +225,10 @@ REFUSED = {
         "@invariant\ndef same(self) -> bool: return R(True) == S(True)  # here",
     ),
     "`SEATS` is not a value": lock(
-        inside="@action\ndef odd(self) -> None:\n    for SEATS in Node: pass\n    require(SEATS == 1)  # here"
+        inside=(
+            "@action\ndef odd(self) -> None:\n    for SEATS in Node: pass\n"
+            "    require(SEATS == 1)  # here"
+        )
     ),
 }
 

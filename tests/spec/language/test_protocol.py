@@ -73,7 +73,10 @@ def test_states_are_immutable_and_hashable() -> None:
         state.max_bal[Acceptor(0)] = Ballot(0)
     with pytest.raises(
         AttributeError,
-        match="no variable `ballots`; the state has max_bal, max_vote, prepares, promises, accepts, accepteds",
+        match=(
+            "no variable `ballots`; the state has max_bal, max_vote, prepares, promises, "
+            "accepts, accepteds"
+        ),
     ):
         _ = state.ballots
     before = repr(state)
@@ -104,7 +107,10 @@ def test_without_a_rule() -> None:
 def test_an_unknown_rule() -> None:
     with pytest.raises(
         SpecError,
-        match="^Consensus has no rule `choose twice`; its rules are choose-only-once; did you mean `choose-only-once`.$",
+        match=(
+            "^Consensus has no rule `choose twice`; its rules are choose-only-once; "
+            "did you mean `choose-only-once`.$"
+        ),
     ):
         Consensus(without=("choose twice",))
 
@@ -289,7 +295,8 @@ def test_a_step_out_of_the_scope_is_not_enabled_and_one_without_a_value_is_an_er
     with pytest.raises(NotEnabled, match=r"^up\(\) is not enabled$"):
         counter.step(highest, Step("up", ()))
     assert counter.step(highest, Step("down", ())).count == 1
-    # Below zero there is no element: a mistake of the spec, which `require(self.count > 0)` would mend.
+    # Below zero there is no element: a mistake of the spec, which `require(self.count > 0)` would
+    # mend.
     with pytest.raises(Undefined, match="^Count 0 has no element before it$"):
         counter.step(lowest, Step("down", ()))
 

@@ -97,7 +97,10 @@ def test_an_invariant_is_not_checked(load_spec, monkeypatch):
 
 def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
     monkeypatch.setattr(messages, "other_reads", lambda statements: set())
-    shout = "\n    @action\n    def shout(self, n: Node) -> None:\n        self.letters |= {Letter(self.now, n, True)}\n"
+    shout = (
+        "\n    @action\n    def shout(self, n: Node) -> None:\n"
+        "        self.letters |= {Letter(self.now, n, True)}\n"
+    )
     found = check(
         load_spec(
             letters(f"not {RECEIPT}", "not any(self.done[n] for n in Node)", shout)

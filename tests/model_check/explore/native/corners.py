@@ -1,4 +1,6 @@
-"""Protocols in which CPython and compiled code could come apart: what is evaluated last, and what None may stand for."""
+"""Protocols in which CPython and compiled code could come apart: what is evaluated last, and what
+None may stand for.
+"""
 
 from __future__ import annotations
 
@@ -138,7 +140,9 @@ class Guarded(Protocol):
 
 
 class Climb(Protocol):
-    """What the protocols below share: heights, an empty tape, and a level that is 0, so that `self.low - 1` is undefined."""
+    """What the protocols below share: heights, an empty tape, and a level that is 0, so that
+    `self.low - 1` is undefined.
+    """
 
     default_scope = Scope(node=2, level=2, index=1)
 

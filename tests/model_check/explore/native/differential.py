@@ -1,6 +1,8 @@
-"""Both engines on one protocol, compared in full; shared by the tests of this folder and run in processes of its own.
+"""Both engines on one protocol, compared in full; shared by the tests of this folder and run in
+processes of its own.
 
-With `IONIAN_PROGRAM=python` the generated programs run as plain Python, which also notices an index outside an array.
+With `IONIAN_PROGRAM=python` the generated programs run as plain Python, which also notices an index
+outside an array.
 """
 
 from __future__ import annotations
@@ -156,7 +158,10 @@ def random_state(protocol: Protocol, chance: random.Random) -> State:
 
 
 def uncompiled(*arguments: object, program: str = "python") -> str:
-    """Run `uncompiled.py` in a process of its own; its output, AssertionError where it fails. With another `program`, it compiles after all."""
+    """Run `uncompiled.py` in a process of its own; its output, AssertionError where it fails.
+
+    With another `program`, it compiles after all.
+    """
     here = Path(__file__).parent
     root = here.parents[3]
     with tempfile.TemporaryDirectory() as cache:

@@ -1,4 +1,6 @@
-"""Ways to break the native engine, one construct each: the differential tests must catch every one."""
+"""Ways to break the native engine, one construct each: the differential tests must catch
+every one.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
-"""Random protocols that also count, join sequences, go through subsets, and have channels, constants, variants and maps inside other values.
+"""Random protocols that also count, join sequences, go through subsets, and have channels,
+constants, variants and maps inside other values.
 
-They have a class of their own, so that the protocols of `random_protocols.py` stay what they are for each seed.
+They have a class of their own, so that the protocols of `random_protocols.py` stay what they are
+for each seed.
 """
 
 from __future__ import annotations
@@ -42,7 +44,10 @@ class Counting(Generator):
         return text.replace("class P(", "class Base(") + "\n".join(variant) + "\n"
 
     def with_short_forms(self, text: str) -> str:
-        """Some protocols get one more action, with `+=` of a sequence and an Option as a number. It has its own chance, so the rest stays the same."""
+        """Some protocols get one more action, with `+=` of a sequence and an Option as a number.
+
+        It has its own chance, so the rest stays the same.
+        """
         chance = random.Random(text)
         if ("log", seq(TERM)) not in self.variables or chance.random() < 0.4:
             return text
@@ -122,7 +127,10 @@ class Counting(Generator):
         return f"({self.count_of(depth - 1)} {self.pick(COMPARISONS)} {other})"
 
     def count_of(self, depth: int) -> str:
-        """A plain number in parentheses, if it needs them. It is negative only where an expression may be undefined."""
+        """A plain number in parentheses, if it needs them.
+
+        It is negative only where an expression may be undefined.
+        """
         if depth <= 0:
             return self.pick(
                 [
@@ -137,10 +145,12 @@ class Counting(Generator):
             )
         ways: list[Callable[[], str]] = [
             lambda: (
-                f"({self.count_of(depth - 1)} {self.pick('+-*' if self.scene.loose else '+*')} {self.count_of(depth - 1)})"
+                f"({self.count_of(depth - 1)} {self.pick('+-*' if self.scene.loose else '+*')} "
+                f"{self.count_of(depth - 1)})"
             ),
             lambda: (
-                f"({self.count_of(depth - 1)} {self.pick(['//', '%'])} {self.pick(['2', '3', 'len(Node)'])})"
+                f"({self.count_of(depth - 1)} {self.pick(['//', '%'])} "
+                f"{self.pick(['2', '3', 'len(Node)'])})"
             ),
             lambda: f"len({self.expr(set_of(self.pick([NODE, TERM])), depth - 1, named=True)})",
             lambda: f"{self.pick(['min', 'max'])}({self.count_of(0)}, {self.count_of(0)})",
@@ -167,13 +177,21 @@ class Counting(Generator):
         """The sum, or the least or greatest, of many values."""
         with self.within():
             binders = self.binders(depth, count)
-            return f"{function}({self.expr(TERM, depth - 1, named=True) if function != 'sum' else self.count_of(depth - 1)} {binders})"
+            if function == "sum":
+                return f"sum({self.count_of(depth - 1)} {binders})"
+            return f"{function}({self.expr(TERM, depth - 1, named=True)} {binders})"
 
     def _sort(self, kind: Kind, depth: int, named: bool) -> str:
         if depth > 0 and kind in (TERM, INDEX) and self.scene.leaving and self.odds(30):
-            return f"{self.atom(kind, depth - 1)} {self.pick('+-') if self.scene.loose else '+'} {self.count_of(depth - 1)}"
+            return (
+                f"{self.atom(kind, depth - 1)} {self.pick('+-') if self.scene.loose else '+'} "
+                f"{self.count_of(depth - 1)}"
+            )
         if depth > 0 and kind == TERM and self.odds(20):
-            ring = f"{self.pick(['next', 'previous'])}_in_ring({self.expr(TERM, depth - 1, named=True)})"
+            ring = (
+                f"{self.pick(['next', 'previous'])}"
+                f"_in_ring({self.expr(TERM, depth - 1, named=True)})"
+            )
             return self.pick([ring, ring, "Term(1)", "Term(self.f)", "max(Term)"])
         sequences = self.readable(seq(kind))
         if depth > 0 and sequences and not named and self.odds(20):
@@ -247,7 +265,8 @@ class Counting(Generator):
             binders = " ".join(
                 f"for {n} in {written(k)}" for n, k in zip(names, kind[1], strict=True)
             )
-            return f"Map({{{names[0] if len(names) == 1 else f'({chr(44).join(names)})'}: {value} {binders}}})"
+            key = names[0] if len(names) == 1 else f"({','.join(names)})"
+            return f"Map({{{key}: {value} {binders}}})"
 
     def least(self, kind: Kind) -> str:
         return self._map(kind, 0, False) if kind[0] == "map" else super().least(kind)

@@ -38,7 +38,9 @@ class Scene:
     loose: bool = False
     """Whether an expression may be undefined."""
     failing: int = 0
-    """How many of a hundred ordered values have no value or leave the scope, where that is allowed."""
+    """How many of a hundred ordered values have no value or leave the scope, where that
+    is allowed.
+    """
     calls: bool = False
     avoid: str = ""
     """A variable that may not be read."""
@@ -53,7 +55,9 @@ class Expressions(Types):
         self.helpers: list[tuple[str, list[tuple[str, Kind]], Kind]] = []
         self.plain = False
         self.leaves = False
-        """Whether the last failing part leaves the scope: they take turns, so that neighbours fail differently."""
+        """Whether the last failing part leaves the scope: they take turns, so that neighbours fail
+        differently.
+        """
         self.scene = Scene()
 
     @contextmanager
@@ -113,7 +117,10 @@ class Expressions(Types):
             if helper:
                 return helper
         if depth > 0 and self.odds(15) and not named:
-            return f"({self.expr(kind, depth - 1)} if {self.expr(BOOL, depth - 1)} else {self.expr(kind, depth - 1)})"
+            return (
+                f"({self.expr(kind, depth - 1)} if {self.expr(BOOL, depth - 1)} else "
+                f"{self.expr(kind, depth - 1)})"
+            )
         return getattr(self, f"_{kind[0]}")(kind, depth, named)
 
     def fails(self) -> bool:
@@ -121,9 +128,14 @@ class Expressions(Types):
         return self.scene.loose and self.scene.failing > 0 and self.odds(self.scene.failing)
 
     def failing(self, kind: Kind, nested: bool = False) -> str:
-        """An ordered value that mostly does not exist: before the first, or past the last of any scope of the tests."""
+        """An ordered value that mostly does not exist: before the first, or past the last of any
+        scope of the tests.
+        """
         if not nested and self.odds(20):
-            return f"{self.pick(['min', 'max'])}({self.failing(kind, True)}, {self.failing(kind, True)})"
+            return (
+                f"{self.pick(['min', 'max'])}({self.failing(kind, True)}, "
+                f"{self.failing(kind, True)})"
+            )
         ready = self.readable(kind)
         self.plain, saved = True, self.plain
         held = self.pick(ready)(0) if ready else self.least(kind)
@@ -154,7 +166,10 @@ class Expressions(Types):
         name, parameters, _ = self.pick(fitting)
         if self.scene.avoid:
             return ""
-        return f"{self.scene.reads}.{name}({', '.join(self.expr(k, depth - 1) for _, k in parameters)})"
+        return (
+            f"{self.scene.reads}.{name}({', '.join(self.expr(k, depth - 1) for _, k in parameters)}"
+            ")"
+        )
 
     def least(self, kind: Kind) -> str:
         """A value without going deeper."""
@@ -205,7 +220,8 @@ class Expressions(Types):
             if ordered:
                 ways += [
                     lambda: (
-                        f"{self.pick(['min', 'max'])}({self.expr(kind, depth - 1)}, {self.expr(kind, depth - 1)})"
+                        f"{self.pick(['min', 'max'])}({self.expr(kind, depth - 1)}, "
+                        f"{self.expr(kind, depth - 1)})"
                     )
                 ]
                 if self.scene.leaving:
@@ -234,7 +250,8 @@ class Expressions(Types):
             if not named:
                 found.append(
                     lambda held=held: (
-                        f"({held}[{held}.last] if {held}.after != {held}.last else {self.expr(kind, depth - 1)})"
+                        f"({held}[{held}.last] if {held}.after != {held}.last else "
+                        f"{self.expr(kind, depth - 1)})"
                     )
                 )
             if self.scene.loose:
@@ -284,7 +301,8 @@ class Expressions(Types):
         ways = [
             lambda: f"Set({{{self.expr(of, depth - 1, named=True)}}})",
             lambda: (
-                f"({self.expr(kind, depth - 1, named=True)} {self.pick('|&-')} {self.expr(kind, depth - 1)})"
+                f"({self.expr(kind, depth - 1, named=True)} {self.pick('|&-')} "
+                f"{self.expr(kind, depth - 1)})"
             ),
             lambda: self.comprehension(of, depth),
             lambda: self.comprehension(of, depth),
@@ -355,7 +373,8 @@ class Expressions(Types):
                 lambda: "Seq.empty(Index)",
                 lambda: f"({held}.extend({other}) if {other}.after <= {held}.last else {held})",
                 lambda: (
-                    f"({held}.splice({other}.last, {other}) if {other}.after < {other}.last and {other}.last <= {held}.last else {held})"
+                    f"({held}.splice({other}.last, {other}) if {other}.after < {other}.last and "
+                    f"{other}.last <= {held}.last else {held})"
                 ),
             ]
         if self.scene.loose:
@@ -375,7 +394,8 @@ class Expressions(Types):
             at = self.atom(INDEX, 0)
             ways.append(
                 lambda: (
-                    f"({held}.window({at}, {held}.last) if {at} <= {held}.last else {self.empty_window(held)})"
+                    f"({held}.window({at}, {held}.last) if {at} <= {held}.last else "
+                    f"{self.empty_window(held)})"
                 )
             )
         if depth > 0 and self.scene.loose:
@@ -388,10 +408,14 @@ class Expressions(Types):
         if depth <= 0:
             return self.compare(0)
         ways = [
-            self.compare, self.compare, self.compare, self.order, self.member, self.member, self.junction, self.quantifier, self.quantifier, self.none,
+            self.compare, self.compare, self.compare, self.order, self.member, self.member,
+            self.junction, self.quantifier, self.quantifier, self.none,
             lambda d: f"(not {self.expr(BOOL, d - 1)})", self.decided,
             lambda d: f'in_force("{self.pick(RULES)}")', lambda d: self.least(BOOL),
-            lambda d: f"({self.expr(set_of(NODE), d - 1, named=True)} <= {self.expr(set_of(NODE), d - 1, named=True)})",
+            lambda d: (
+f"({self.expr(set_of(NODE), d - 1, named=True)} <= "
+f"{self.expr(set_of(NODE), d - 1, named=True)})"
+),
         ]  # fmt: skip
         return self.pick(ways)(depth)
 
@@ -470,7 +494,10 @@ class Expressions(Types):
         kind = self.pick([*sets, set_of(NODE), set_of(TERM)])
         if self.odds(15):
             return f"({self.expr(COLOUR, 0, named=True)} in (Colour.RED, Colour.BLUE))"
-        return f"({self.expr(kind[1], depth - 1, named=True)} {self.pick(['in', 'in', 'not in'])} {self.expr(kind, depth - 1, named=True)})"
+        return (
+            f"({self.expr(kind[1], depth - 1, named=True)} {self.pick(['in', 'in', 'not in'])} "
+            f"{self.expr(kind, depth - 1, named=True)})"
+        )
 
     def junction(self, depth: int) -> str:
         parts = [self.expr(BOOL, depth - 1) for _ in range(self.pick([2, 2, 3]))]

@@ -1,4 +1,6 @@
-"""Random protocols with history that no property reads, each beside the same protocol without it."""
+"""Random protocols with history that no property reads, each beside the same protocol
+without it.
+"""
 
 from __future__ import annotations
 

@@ -1,9 +1,10 @@
 """Random small protocols, built type by type from the whole grammar of the spec language.
 
-`Generator(chance).protocol()` gives the text of a spec. Everything random is drawn from `chance`, so that Hypothesis
-can shrink a protocol on which two engines differ. What is avoided on purpose: expressions whose definedness depends
-on the order in which CPython walks through a hash set. Half of the `loose` protocols consist of short actions whose parts fail, some
-without a value and some out of the scope, so that the order of evaluation decides.
+`Generator(chance).protocol()` gives the text of a spec. Everything random is drawn from `chance`,
+so that Hypothesis can shrink a protocol on which two engines differ. What is avoided on purpose:
+expressions whose definedness depends on the order in which CPython walks through a hash set. Half
+of the `loose` protocols consist of short actions whose parts fail, some without a value and some
+out of the scope, so that the order of evaluation decides.
 """
 
 from __future__ import annotations
@@ -24,7 +25,9 @@ class Generator(Expressions):
         super().__init__(chance)
         self.loose, self.width = loose, width
         self.failing_parts = 0
-        """How many of a hundred ordered values have no value or leave the scope. Then an action has one statement, so that nothing else decides."""
+        """How many of a hundred ordered values have no value or leave the scope. Then an action has
+        one statement, so that nothing else decides.
+        """
         self.procedures: list[tuple[str, list[tuple[str, Kind]]]] = []
 
     def statements(self, depth: int, count: int, loop: str = "") -> list[str]:
@@ -91,12 +94,8 @@ class Generator(Expressions):
                         if all(x == NODE for x in k[1])
                         else k[1].index(NODE)
                     )
-                    options.append(
-                        (
-                            f"self.{v}[{', '.join(loop if i == at else self.expr(x, 1) for i, x in enumerate(k[1]))}]",
-                            k[2],
-                        )
-                    )
+                    keys = [loop if i == at else self.expr(x, 1) for i, x in enumerate(k[1])]
+                    options.append((f"self.{v}[{', '.join(keys)}]", k[2]))
                 elif not loop:
                     options.append((f"self.{v}[{self.keys(k, 2)}]", k[2]))
             elif wanted(k) and not loop:
@@ -378,7 +377,10 @@ class Generator(Expressions):
             else:
                 with self.within(reads="after"):
                     later = self.expr(BOOL, self.width)
-                test = f"({self.expr(BOOL, self.width)} {self.pick(['or', 'and', '==', '!='])} {later})"
+                test = (
+                    f"({self.expr(BOOL, self.width)} {self.pick(['or', 'and', '==', '!='])} "
+                    f"{later})"
+                )
         # Most random predicates fail at once: make the violations rarer, and deeper.
         lines = [
             f"return {test}"
@@ -430,7 +432,10 @@ class Colour(Enum):
 
 
 def at_scope(cls: type[Protocol], chance: random.Random, sizes: dict[str, int]) -> Protocol:
-    """A random protocol with random rules removed. The sizes of its sorts also give its constant and the size of its channels."""
+    """A random protocol with random rules removed.
+
+    The sizes of its sorts also give its constant and the size of its channels.
+    """
     sizes = {**sizes, "f": sizes["item"] - 1, "channel_slot": sizes["index"] + 1}
     without = tuple(rule for rule, _ in cls.ir.rules if chance.choice([0, 0, 1]))
     return cls(Scope(**{name: sizes[name] for name in cls.scope_names()}), without=without)

@@ -96,9 +96,11 @@ class Types:
     def value_kind(self) -> Kind:
         """The type of a variable or of a map's entries."""
         return self.pick([
-            self.small, self.small, lambda: opt(self.small()), self.record_kind, lambda: opt(self.record_kind()),
+            self.small, self.small, lambda: opt(self.small()), self.record_kind,
+            lambda: opt(self.record_kind()),
             lambda: set_of(self.pick([NODE, ITEM, TERM, COLOUR])),
-            lambda: set_of(self.record_kind()), lambda: set_of(self.record_kind()), lambda: seq(self.pick([TERM, NODE, BOOL, COLOUR, opt(TERM)])),
+            lambda: set_of(self.record_kind()), lambda: set_of(self.record_kind()),
+            lambda: seq(self.pick([TERM, NODE, BOOL, COLOUR, opt(TERM)])),
         ])()  # fmt: skip
 
     def variable_kind(self) -> Kind:

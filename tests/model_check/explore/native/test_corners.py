@@ -1,4 +1,6 @@
-"""Corner cases of evaluation, compared in both engines: failing inside loops, order of evaluation, Options as values."""
+"""Corner cases of evaluation, compared in both engines: failing inside loops, order of evaluation,
+Options as values.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,9 @@ def test_both_engines_agree():
 
 @pytest.mark.slow
 def test_whichever_part_fails_first_decides():
-    """An expression without a value and a step out of the scope, in both orders in every construct."""
+    """An expression without a value and a step out of the scope, in both orders in
+    every construct.
+    """
     uncompiled("order")
 
 

@@ -1,4 +1,6 @@
-"""The same arguments give the same result, byte for byte, whatever the hash seed and the number of workers."""
+"""The same arguments give the same result, byte for byte, whatever the hash seed and the number of
+workers.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The layout of states: codes and rows hold exactly what values and states hold, in the order of `sort_key`."""
+"""The layout of states: codes and rows hold exactly what values and states hold, in the order of
+`sort_key`.
+"""
 
 from __future__ import annotations
 
@@ -83,7 +85,9 @@ def test_a_row_holds_its_state(chance):
 @MANY
 @given(CHANCES)
 def test_codes(chance):
-    """Codes go back to their values, lie within their type's range, and compare as `sort_key` does."""
+    """Codes go back to their values, lie within their type's range, and compare as
+    `sort_key` does.
+    """
     layout = _some_layout(chance)
     sizes = layout.protocol.context.sizes
     for variable in layout.protocol.ir.variables:

@@ -1,4 +1,6 @@
-"""A saved search that ended early goes on, and gives what a search without an end gives: figures, verdict, counterexample."""
+"""A saved search that ended early goes on, and gives what a search without an end gives: figures,
+verdict, counterexample.
+"""
 
 from __future__ import annotations
 
@@ -165,7 +167,10 @@ def test_a_space_larger_than_memory(tmp_path: Path) -> None:
         main.run(["check", "paxos", *scope, "--max-depth", "0", "--save", str(tmp_path / "first")])
         == 0
     )  # the compiler needs memory too
-    limited = f"{MOST}\nfrom ionian.cli.main import run\nstatus = run(sys.argv[1:])\nprint(most())\nsys.exit(status)"
+    limited = (
+        f"{MOST}\nfrom ionian.cli.main import run\nstatus = run(sys.argv[1:])\nprint(most())\n"
+        "sys.exit(status)"
+    )
     command = [sys.executable, "-c", limited, "check", "paxos", *scope, "--workers", "1"]
     found = subprocess.run(
         [*command, "--max-memory", "270MB", "--save", str(tmp_path / "s")],
@@ -190,7 +195,9 @@ def test_a_state_takes_16_bytes(tmp_path: Path) -> None:
 
 
 def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
-    """Every option either is part of a search's identity, or cannot change what the search finds."""
+    """Every option either is part of a search's identity, or cannot change what the
+    search finds.
+    """
     explore(PAXOS, Options(save=Save(tmp_path), max_depth=3))
     # A saved search goes without covering.
     limits = {
@@ -218,7 +225,10 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
     for protocol in (WITHOUT, Paxos(Scope(acceptor=3, ballot=2, value=1))):
         with pytest.raises(
             IonianError,
-            match=r"has a search with (scope|rules removed) .* not .*; go on with the command that began it",
+            match=(
+                r"has a search with (scope|rules removed) .* not .*; "
+                r"go on with the command that began it"
+            ),
         ):
             explore(protocol, Options(save=Save(tmp_path, resume=True)))
     with pytest.raises(IonianError, match="is 3 steps deep already"):
@@ -315,7 +325,10 @@ COMMAND = [
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows has no limit for files")
 def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
     """A limit for files stands for the disk: the system's own error, in the middle of a write."""
-    limited = "import resource, sys; resource.setrlimit(resource.RLIMIT_FSIZE, (300_000,) * 2); from ionian.cli.main import run; sys.exit(run(sys.argv[1:]))"
+    limited = (
+        "import resource, sys; resource.setrlimit(resource.RLIMIT_FSIZE, (300_000,) * 2); "
+        "from ionian.cli.main import run; sys.exit(run(sys.argv[1:]))"
+    )
     command = [sys.executable, "-c", limited, *COMMAND[3:], "--save", str(tmp_path / "search")]
     assert (
         main.run([*COMMAND[3:], "--max-depth", "0", "--save", str(tmp_path / "first")]) == 0
@@ -356,7 +369,9 @@ run(sys.argv[2:])
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 20))]
 )
 def test_killed_at_a_random_moment(seed: int, tmp_path: Path) -> None:
-    """The moment is a call or a return in the code that saves, so that it does not depend on a clock."""
+    """The moment is a call or a return in the code that saves, so that it does not depend on a
+    clock.
+    """
     without = ("keep the promise",) * (seed % 2)
     protocol, moment = (
         Paxos(Scope(acceptor=3, ballot=3, value=2), without=without),

@@ -1,4 +1,6 @@
-"""The shipped protocols: both engines find the same figures, verdicts, counterexamples, coverage and witnesses."""
+"""The shipped protocols: both engines find the same figures, verdicts, counterexamples, coverage
+and witnesses.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +24,9 @@ PAXOS = next(s for c, s, _ in SMALL if c is Paxos)
 
 @pytest.mark.slow
 def test_random_rules_scopes_and_constraints():
-    """Shallow, with random rules removed, symmetry, constraints and one to three workers; generated programs as plain Python."""
+    """Shallow, with random rules removed, symmetry, constraints and one to three workers; generated
+    programs as plain Python.
+    """
     uncompiled("shipped", 0, 10)
 
 

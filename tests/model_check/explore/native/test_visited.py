@@ -1,4 +1,6 @@
-"""Whether a search came to a state: asked of the table of fingerprints, or of the interpreter's set of states."""
+"""Whether a search came to a state: asked of the table of fingerprints, or of the interpreter's set
+of states.
+"""
 
 from __future__ import annotations
 

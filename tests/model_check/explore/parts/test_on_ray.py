@@ -34,7 +34,9 @@ MACHINE = {"num_cpus": 1, "object_store_memory": 100 << 20}
 
 
 class Machines:
-    """Two nodes of a Ray cluster on the loopback address, and the sizes of the fleets that a test has used."""
+    """Two nodes of a Ray cluster on the loopback address, and the sizes of the fleets that a test
+    has used.
+    """
 
     def __init__(self) -> None:
         try:
@@ -57,7 +59,10 @@ class Machines:
         fault: Callable[[list[int]], object],
         patience: float | None = None,
     ) -> None:
-        """After some calls of the fleet, hand the processes of its workers to `fault`. The next call waits `patience` seconds."""
+        """After some calls of the fleet, hand the processes of its workers to `fault`.
+
+        The next call waits `patience` seconds.
+        """
         self.sizes = []
 
         def call(fleet: Any, methods: Sequence[str], arguments: Any, seconds: float) -> Any:

@@ -1,4 +1,6 @@
-"""Dead messages: which they are, that nothing is lost with them, and that an analysis that overlooks something loses something."""
+"""Dead messages: which they are, that nothing is lost with them, and that an analysis that
+overlooks something loses something.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +59,8 @@ RECEIPTS = (
     # The receiver may take office later.
     "require(self.office[n])\n        self.vote[n] = m.sender",
     # Nothing is known of all offices at once, so either branch is possible.
-    "if any(self.office[p] for p in Node):\n            self.vote[n] = self.vote[n]\n        else:\n            self.vote[n] = m.sender",
+    "if any(self.office[p] for p in Node):\n            self.vote[n] = self.vote[n]\n"
+    "        else:\n            self.vote[n] = m.sender",
     # A call does nothing any more once it is answered; not before.
     "self.replies |= {Reply(Clock(0), m.sender, n)}",
 )
@@ -126,7 +129,9 @@ def some(tmp_path_factory: pytest.TempPathFactory) -> list[tuple[int, Protocol, 
 
 
 def losing(protocols: list[tuple[int, Protocol, set[State]]]) -> Iterator[int]:
-    """The seeds of the protocols of which the reduced search misses something, or finds what is not there."""
+    """The seeds of the protocols of which the reduced search misses something, or finds what is not
+    there.
+    """
     for seed, protocol, states in protocols:
         dead._receipts.cache_clear()
         if without_messages(reduced(protocol)) != without_messages(states):
@@ -225,7 +230,10 @@ def test_an_analysis_that_overlooks_something_is_caught(
 
 def test_all_turns_of_a_loop_are_tried(tmp_path: Path) -> None:
     """Whatever their number."""
-    loop = "for c in Clock:\n            if not self.office[n]:\n                self.known[n] |= {m.sender}"
+    loop = (
+        "for c in Clock:\n            if not self.office[n]:\n"
+        "                self.known[n] |= {m.sender}"
+    )
     cls = load(HERALDS.replace("RECEIPT", loop), tmp_path).Messengers
     (few,), (many,) = (
         dead.receipts(cls(Scope(node=2, clock=size)), frozenset({"calls", "replies"}))["calls"]
@@ -301,7 +309,9 @@ CANDIDATE, LEADER = (N1, Role.CANDIDATE), (N1, Role.LEADER)
 def test_what_is_dead_in_raft(
     variable: str, message: Any, entries: dict[str, tuple[Any, Any]], dead_then: bool
 ) -> None:
-    """Terms do not decrease, a vote is counted once, and what a follower holds is noted once; unless terms are forgotten in a crash."""
+    """Terms do not decrease, a vote is counted once, and what a follower holds is noted once;
+    unless terms are forgotten in a crash.
+    """
     for rules in ((), ("votes and terms survive a restart",)):
         protocol = Raft(Scope(node=2, term=2, index=1, value=1), without=rules)
         found = MessageReduction(protocol, Options(eager=True))._dead(

@@ -1,4 +1,6 @@
-"""History that no checked property reads does not multiply states, and ignoring it changes no verdict."""
+"""History that no checked property reads does not multiply states, and ignoring it changes no
+verdict.
+"""
 
 from __future__ import annotations
 
@@ -108,7 +110,9 @@ def test_a_search_may_begin_at_a_state_with_history():
     "seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"]
 )
 def test_random_protocols_with_history(seeds, tmp_path):
-    """The oracles are the same text without its history, and the interpreter on the whole protocol."""
+    """The oracles are the same text without its history, and the interpreter on the
+    whole protocol.
+    """
     met = Counter()
     for plain, recording in pairs(seeds, tmp_path):
         expected = check(plain, engine="interpreter")

@@ -1,4 +1,6 @@
-"""Messages sent at once: which sets it is for, that nothing is lost by it, and what would be lost if it were for others."""
+"""Messages sent at once: which sets it is for, that nothing is lost by it, and what would be lost
+if it were for others.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +95,9 @@ def without_messages(states: set[State]) -> set[tuple[object, ...]]:
 
 
 def test_messages_are_sets_that_only_grow_and_are_only_received() -> None:
-    """In Paxos, phase 2a asks of all promises at once whether one is missing, and of votes who has them: they are no mere messages."""
+    """In Paxos, phase 2a asks of all promises at once whether one is missing, and of votes who has
+    them: they are no mere messages.
+    """
     wanted = Options(eager=True)
     assert message_sets(Raft(SMALL), wanted) == MESSAGES
     assert message_sets(Paxos(Paxos.default_scope), wanted) == {"prepares"}
@@ -109,7 +113,9 @@ def test_a_constraint_that_reads_messages_takes_them_out() -> None:
 
 
 def test_no_state_of_the_servers_is_lost() -> None:
-    """Messages aside, the same states are reached, by fewer steps and states; and each state reached is one of the whole search, dead messages aside."""
+    """Messages aside, the same states are reached, by fewer steps and states; and each state
+    reached is one of the whole search, dead messages aside.
+    """
     protocol = Raft(Scope(node=2, term=1, index=1, value=1))
     whole, every = explored(protocol, Options())
     reduced, some = explored(protocol, Options(eager=True))
@@ -134,7 +140,9 @@ VIOLATED = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("rule", "broken"), VIOLATED.items())
 def test_a_removed_rule_is_caught_alike(rule: str, broken: str) -> None:
-    """The same property is violated, by a run that CPython confirms; it may send more than it needs."""
+    """The same property is violated, by a run that CPython confirms; it may send more than it
+    needs.
+    """
     protocol = Raft(SMALL, without=(rule,))
     whole, reduced = (check(protocol, engine="interpreter", eager=how) for how in (False, True))
     assert whole.property == reduced.property == broken
@@ -146,7 +154,9 @@ def test_a_removed_rule_is_caught_alike(rule: str, broken: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", sorted({name for name, _ in Raft.ir.rules} - VIOLATED.keys()))
 def test_where_nothing_is_wrong_nothing_is_found(rule: str) -> None:
-    """Without another rule two servers and one term show no violation, and the servers reach the same states."""
+    """Without another rule two servers and one term show no violation, and the servers reach the
+    same states.
+    """
     protocol = Raft(Scope(node=2, term=1, index=1, value=1), without=(rule,))
     whole, every = explored(protocol, Options())
     reduced, some = explored(protocol, Options(eager=True))
@@ -158,7 +168,9 @@ def test_where_nothing_is_wrong_nothing_is_found(rule: str) -> None:
 def test_a_set_that_a_guard_asks_for_what_is_missing_is_refused(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Sending first would rule out the step that needs that nothing was sent: a violation would be missed."""
+    """Sending first would rule out the step that needs that nothing was sent: a violation would be
+    missed.
+    """
     protocol = load(HANDOVER, tmp_path).Handover(Scope(node=1))
     with pytest.raises(IonianError, match="Handover has no set of messages"):
         check(protocol, engine="interpreter", eager=True)
@@ -199,7 +211,9 @@ def test_the_first_step_that_only_sends_is_taken_alone() -> None:
 def test_compiled_code_leaves_messages_in_a_tail_aside(
     before: list[int], after: list[int], same: bool
 ) -> None:
-    """Words of a tail are told apart by the variable's tag on top; here only those of tag 2 are messages."""
+    """Words of a tail are told apart by the variable's tag on top; here only those of tag 2 are
+    messages.
+    """
     rows = [np.array([tag << TAG_SHIFT | 7 for tag in tags], np.int64) for tags in (before, after)]
     assert Entry(same_but)(rows[0], 0, len(before), rows[1], 0, len(after), 1 << 2) == same
 
@@ -259,7 +273,9 @@ def test_raft_with_three_servers_is_explored_to_the_end_and_every_witness_is_rea
 
 
 def test_a_depth_limit_does_not_go_with_it(capsys: pytest.CaptureFixture[str]) -> None:
-    """What is sent counts as steps: a limit would cut off what the whole search reaches within it."""
+    """What is sent counts as steps: a limit would cut off what the whole search reaches
+    within it.
+    """
     assert run(["check", "raft", "--eager", "--max-depth", "3"]) == 2
     assert "--eager and --max-depth" in capsys.readouterr().err
 
