@@ -7,6 +7,11 @@ repos:
         entry: ruff check
         language: system
         types: [python]
+      - id: format
+        name: format
+        entry: ruff format --check --force-exclude
+        language: system
+        types: [python]
       - id: mypy
         name: types
         entry: mypy --strict

@@ -22,7 +22,7 @@ others.
 
 from importlib import import_module
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"
 """Ionian's version. The metadata of an editable install would not follow a `git pull`."""
 
 __all__ = ["Result", "Simulation", "Trace", "assert_holds", "check", "simulate", "state_graph"]

@@ -91,8 +91,8 @@ def wrong_message(name: str, differences: Sequence[Difference]) -> str:
         if sent.spec == NO_MESSAGE and wanted is not None:
             pairs = [
                 (f.name, getattr(wanted, f.name), getattr(sent.implementation, f.name))
-                for f in fields(wanted)
-            ]  # type: ignore[arg-type]  # a record
+                for f in fields(wanted)  # type: ignore[arg-type]  # a record
+            ]
             return wrong_fields(
                 f"{name}'s {type(wanted).__name__}",
                 [(name, show(a), show(b)) for name, a, b in pairs if a != b],
