@@ -17,6 +17,7 @@ from spec.language import (
     Option,
     Protocol,
     Quorum,
+    Rung,
     Scope,
     Set,
     action,
@@ -67,6 +68,20 @@ class MultiPaxos(Protocol):
     """Multi-Paxos: a value is chosen for each slot of a log, and one promise covers all slots."""
 
     default_scope = Scope(acceptor=3, ballot=2, slot=2, value=2)
+    scope_ladder = (
+        Rung(
+            Scope(slot=1),
+            shows=(
+                "report the highest vote",
+                "one value per ballot and slot",
+                "promises from a quorum",
+                "adopt the value of the highest vote",
+                "keep the promise",
+            ),
+        ),
+        Rung(Scope(slot=2)),
+        Rung(Scope(ballot=3, slot=1)),
+    )
 
     max_bal: Map[Acceptor, Option[Ballot]]
     """The highest ballot that the acceptor has taken part in, in any slot."""
