@@ -36,6 +36,7 @@ constraints is still one of the protocol without the rule, but a shorter one may
 
 Also in this folder:
 
+- `plan.py`: chooses the options of a search, before `check.py` runs it.
 - `result.py`: what `check` returns.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
 - `ladder.py`, `thorough.py`: the scopes that a spec declares for its rules, and the check of all of

@@ -93,7 +93,7 @@ def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught):
 
 @pytest.mark.parametrize("engine", ["native", "interpreter"])
 def test_symmetry_that_does_not_hold(engine, monkeypatch, caught):
-    module = importlib.import_module("model_check.explore.check")
+    module = importlib.import_module("model_check.explore.plan")
     monkeypatch.setattr(module, "depends_on_names", lambda *_: None)
     caught(f"check edge_symmetry.py --symmetry --engine {engine}", 1, "symmetry is unsound")
 
@@ -127,7 +127,7 @@ def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
         "\n    @action\n    def give_up(self) -> None:\n"
         "        require(len(self.resets) == 0)\n        self.was_reset = True\n",
     )
-    for module in (messages, importlib.import_module("model_check.explore.check")):
+    for module in (messages, importlib.import_module("model_check.explore.plan")):
         monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
     caught(f"check {path} --eager --no-cover", 1, "first changes `give_up`")
     caught(f"check {path} --eager", 1, "cannot do `give_up`")

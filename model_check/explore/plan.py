@@ -1,0 +1,105 @@
+"""Decides how to search, once, from the spec and the options alone.
+
+Only what a search discovers leads to another search. `check.py` has those cases.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from model_check.behaviour.edge import depends_on_names
+from model_check.behaviour.evaluation import abstraction
+from model_check.behaviour.history import unread_history
+from model_check.behaviour.verdict import check_names, properties_of
+from model_check.explore.audit.reference import is_affordable
+from model_check.explore.contract import Options
+from model_check.explore.liveness.check import wanted
+from model_check.explore.reduction.covering import obstacle
+from model_check.explore.reduction.messages import message_sets
+from spec.language import IonianError, Protocol, ir
+from spec.language.errors import short_path
+
+ENGINES = ("native", "interpreter")
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The options that a search will use. `warnings` say where they differ from those asked for."""
+
+    options: Options
+    warnings: tuple[str, ...]
+
+
+def plan(protocol: Protocol, asked: Options, on: str | None) -> Plan:
+    """Choose the reductions and the audit. Raises IonianError for options that do not fit."""
+    _check_options(protocol, asked)
+    options, warnings = asked, []
+    if options.cover and (reason := obstacle(options, on)):
+        options = replace(options, cover=False)
+        warnings.append(f"no covering, so more states: {reason}")
+    abstract = abstraction(protocol, options.refinement)[0].ir.actions if options.refinement else ()
+    if options.symmetry and (place := depends_on_names(*protocol.ir.actions, *abstract)):
+        options = replace(options, symmetry=False)
+        warnings.append(
+            f"{short_path(str(place))}: this sum may leave the scope, so the order of the "
+            "elements matters; "
+            "searched without symmetry. To use symmetry, write `int(x) + 1` in place of `x + 1`."
+        )
+    ignored = unread_history(protocol.ir, *_evaluated(protocol, options))
+    options = replace(options, ignored=ignored, audit=is_affordable(protocol, options))
+    return Plan(options, tuple(warnings))
+
+
+def _evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Refinement]:
+    """The properties of all kinds, or the mapping, on which the result of a search depends."""
+    if options.refinement is not None:
+        return [r for r in protocol.ir.refinements if r.name == options.refinement]
+    names = {
+        *(properties_of(protocol) if options.properties is None else options.properties),
+        *options.constraints,
+        *wanted(protocol, options),
+    }
+    return [
+        p
+        for p in protocol.ir.properties
+        if p.name in names or p.kind == "witness" or (p.kind == "may_end" and options.deadlock)
+    ]
+
+
+def _check_options(protocol: Protocol, options: Options) -> None:
+    """Reject an unknown engine, a limit below 1, and `eager` with a depth limit or with a protocol
+    that has no message sets.
+    """
+    check_names("engine", (options.engine,), ENGINES)
+    workers, max_depth, max_memory = options.workers, options.max_depth, options.max_memory
+    if (
+        workers < 1
+        or (max_depth is not None and max_depth < 0)
+        or (max_memory is not None and max_memory < 1)
+    ):
+        raise IonianError(
+            f"workers ({workers}) and max_memory ({max_memory}) must be at least 1, "
+            f"max_depth ({max_depth}) at least 0"
+        )
+    if options.save and options.engine != "native":
+        raise IonianError(
+            f"only the native engine saves a search; leave --engine {options.engine} out"
+        )
+    if options.eager and max_depth is not None:
+        raise IonianError(
+            "--eager and --max-depth do not go together: the reduction makes runs longer, "
+            "so the limit would hide states. Leave one of them out."
+        )
+    if options.eager and options.deadlock:
+        raise IonianError(
+            "--eager would hide deadlocks: it sends every message at once, also one for which a "
+            "node may wait in vain. Add --no-eager."
+        )
+    if options.eager and not message_sets(protocol, options):
+        raise IonianError(
+            f"--eager drops dead messages, but {protocol.ir.name} has no set of messages."
+            " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
+            " In a set of messages, steps only add members (`self.sent |= {m}`), "
+            "and only receive them (`require(m in self.sent)`)."
+            " No property or constraint of the search reads it."
+        )
