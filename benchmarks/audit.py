@@ -10,8 +10,8 @@ from typing import ParamSpec
 from model_check.behaviour.specs import find_protocol
 from model_check.explore import check
 from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.native.explorer import Explorer
-from model_check.explore.native.state_graph import GraphExplorer
+from model_check.explore.native.searching.explorer import Explorer
+from model_check.explore.native.searching.state_graph import GraphExplorer
 from spec.language import Protocol
 
 P = ParamSpec("P")

@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome
-from model_check.explore.native import engine
+from model_check.explore.native.searching import engine
 from model_check.explore.parts import search
 from model_check.explore.parts.part import Part
 from spec.language import Protocol

@@ -53,7 +53,7 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
     """
     if resume is None:
         return {}
-    from model_check.explore.native.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
+    from model_check.explore.native.storing.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
 
     asked = asked_formerly(Save(resume))
     sizes = {f"scope_{name}": size for name, size in asked.get("scope", {}).items()}

@@ -189,6 +189,6 @@ def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
 def _walk(engine: str) -> Callable[[Protocol, Task], Walked]:
     if engine == "interpreter":
         return walk_by_interpreter
-    from model_check.explore.native.audited_walks import audited_walk  # noqa: PLC0415  # only native runs need LLVM
+    from model_check.explore.native.searching.audited_walks import audited_walk  # noqa: PLC0415  # only native runs need LLVM
 
     return audited_walk

@@ -11,8 +11,8 @@ the set of actions that can change the state. An engine tells values apart by *m
 its own choice, not negative. A *way* is the number of an initial state, then the position of each
 step among the successors.
 
-Both engines call these functions, so those after `new_guide` keep to what `native/lowering.py`
-can compile. All that the guide knows is in one array of numbers.
+Both engines call these functions, so those after `new_guide` keep to what
+`native/compiling/lowering.py` can compile. All that the guide knows is in one array of numbers.
 """
 
 from __future__ import annotations

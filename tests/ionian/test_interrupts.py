@@ -27,7 +27,7 @@ from conformance.campaign import IMPLEMENTATIONS, Campaign
 from impl.raft.state import State
 from ionian import check
 from ionian.cli.main import run
-from model_check.explore.native import explorer
+from model_check.explore.native.searching import explorer
 from spec.consensus import Consensus
 
 # The command line's work replaced: it interrupts itself where Python discards exceptions, once, and

@@ -6,10 +6,10 @@ import pytest
 
 from ionian import Scope, check
 from model_check.explore.audit.sample import Sample
-from model_check.explore.native import ranges, refinement
-from model_check.explore.native.codegen import Program
-from model_check.explore.native.emitter import Writer
-from model_check.explore.native.expressions import Translator
+from model_check.explore.native.generating import ranges, refinement
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.expressions import Translator
 from model_check.explore.reduction import messages
 from model_check.explore.reduction.abstract_run import Possibilities, values
 from spec.paxos import Paxos
@@ -56,7 +56,9 @@ def test_a_number_that_overflows(monkeypatch, caught):
 
 
 def test_a_wrong_row_of_a_table(monkeypatch, caught):
-    monkeypatch.setattr("model_check.explore.native.expressions.beyond_scope", lambda *_: False)
+    monkeypatch.setattr(
+        "model_check.explore.native.generating.expressions.beyond_scope", lambda *_: False
+    )
     table = Writer.table
     # What lies behind a table is a matter of luck. Here, all bits are set.
     monkeypatch.setattr(Writer, "table", lambda self, name, rows: table(self, name, [*rows, 15]))
@@ -87,7 +89,9 @@ def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
 
 
 def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught):
-    monkeypatch.setattr("model_check.explore.native.codegen.guard_follows_sum", lambda _: False)
+    monkeypatch.setattr(
+        "model_check.explore.native.generating.codegen.guard_follows_sum", lambda _: False
+    )
     caught("check guard_after_sum.py", 1, "is a deadlock")
 
 

@@ -5,7 +5,8 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 
 - `sample.py`: picks the states, and keeps the budget.
 - `reference.py`: what CPython says about a state: its steps and its properties.
-- `compiled.py`: compares that with what the machine code of the search says (`native/probe.py`).
+- `compiled.py`: compares that with what the machine code of the search says
+  (`native/searching/probe.py`).
 - `covering.py`: checks the covers that a search with covering names (`native/covering/probe.py`).
 - `search.py`: runs the next two parts after a search of any engine.
 - `reductions.py`: tests what symmetry and `--eager` assume.

@@ -66,7 +66,7 @@ def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...])
         outcome = interpreter.explore(protocol, options)
         graph: Callable[[], Graph] = partial(interpreted_graph, protocol, fairness, limit_time)
     else:
-        from model_check.explore.native.state_graph import GraphExplorer  # noqa: PLC0415  # only native runs need LLVM
+        from model_check.explore.native.searching.state_graph import GraphExplorer  # noqa: PLC0415  # only native runs need LLVM
 
         explorer = GraphExplorer(protocol, options, fairness)
         outcome, graph = explorer.run(), explorer.graph

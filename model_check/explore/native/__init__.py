@@ -63,27 +63,24 @@ come on top. The old table gives its memory back while the new one fills. `--max
 whole process, with Python and the compiler: before each slice, the search adds what the slice may
 need, and ends as INCONCLUSIVE if that is too much.
 
-Also in this folder:
+Each of these parts imports only from those after it:
 
-- `values.py`, `expressions.py`, `actions.py`, `emitter.py`: write the code for operators, binders
-  and statements.
-- `probe.py`: asks the machine code about the states that CPython audits.
-- `ranges.py`: shows that no number overflows, and that no index lies beyond a table.
-- `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
-- `symmetry.py`, `dead_messages.py`, `refinement.py`: write the code for reductions and mappings.
-- `signatures.py`, `orders.py`, `separable.py`: the parts of symmetry.
+- `choice.py`: chooses the explorer.
 - `covering/`: the search with covering, which has its own loops.
-- `runtime.py`, `engine.py`, `chunks.py`: hashing, the table of fingerprints, and the stored states.
-- `cache.py`: another name of `explore/cache.py`.
-- `saved.py`, `upgrade.py`, `visited.py`, `late.py`, `wide_kernel.py`: searches on disk or on many
-  machines.
-- `random_walks.py`, `walk_kernel.py`, `audited_walks.py`: random walks, and the sample for their
-  audit.
-- `state_graph.py`: the graph for liveness.
+- `searching/`: breadth-first searches and random walks.
+- `generating/` writes the program, and `storing/` keeps the states.
+- `compiling/`: the compiler, and the loops that it compiles.
+
+`former_names.py` keeps the imports of earlier releases working.
 """
 
-from model_check.explore.native.engine import source
-from model_check.explore.native.explorer import explore, explore_for
-from model_check.explore.native.random_walks import walk
+import sys
+
+from model_check.explore.native.choice import explore, explore_for, source
+from model_check.explore.native.former_names import FormerNames
+from model_check.explore.native.searching.random_walks import walk
 
 __all__ = ["explore", "explore_for", "source", "walk"]
+
+# First, because the finder of an editable install may claim any name below its packages.
+sys.meta_path.insert(0, FormerNames())

@@ -14,11 +14,17 @@ import numpy.typing as npt
 
 from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.chunks import FINGERPRINT, Chunk, Fingerprints, Links, Spilled
-from model_check.explore.native.engine import Words
-from model_check.explore.native.late import LateExplorer, digest
-from model_check.explore.native.saved import Draft, File
-from model_check.explore.native.visited import SIEVE_BYTES, Visited, owners_of
+from model_check.explore.native.searching.late import LateExplorer, digest
+from model_check.explore.native.storing.chunks import (
+    FINGERPRINT,
+    Chunk,
+    Fingerprints,
+    Links,
+    Spilled,
+)
+from model_check.explore.native.storing.saved import Draft, File
+from model_check.explore.native.storing.table import Words
+from model_check.explore.native.storing.visited import SIEVE_BYTES, Visited, owners_of
 from spec.language import IonianError, Protocol
 
 Bits = npt.NDArray[np.uint8]

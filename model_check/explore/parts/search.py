@@ -14,7 +14,7 @@ import numpy as np
 
 from model_check.behaviour.wording import in_bytes
 from model_check.explore.contract import Options, Save, Stopped, end_after
-from model_check.explore.native.on_disk import Resumable
+from model_check.explore.native.searching.on_disk import Resumable
 from model_check.explore.parts.part import Share, Turn, dealt, versions
 from spec.language import Protocol
 

@@ -26,7 +26,7 @@ from model_check.explore.liveness.graph import Graph
 from model_check.explore.liveness.lasso import unfair
 from model_check.explore.liveness.search import Path as Lasso
 from model_check.explore.liveness.search import Search
-from model_check.explore.native.state_graph import GraphExplorer
+from model_check.explore.native.searching.state_graph import GraphExplorer
 from model_check.tla import export
 from spec.elections import Elections
 from spec.language import (

@@ -71,13 +71,14 @@ def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     before, after = in_new_process("""
 import numpy as np
 from model_check.explore.contract import Options
-from model_check.explore.native import engine
+from model_check.explore.native.searching import engine
+from model_check.explore.native.storing import table as storing
 from spec.consensus import Consensus
-table = engine.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)
+table = storing.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)
 table.room_for(1 << 14)  # the compiler needs memory too
 table.shard_size = 1 << 23
-table.places = engine.Places(table.shard_size)
-engine.PIECE = piece = 1 << 16
+table.places = storing.Places(table.shard_size)
+storing.PIECE = piece = 1 << 16
 for low in range(0, table.shard_size, piece):  # in pieces, \
 so that no large array but the table has existed
     table.prints[low : low + piece] = np.arange(low, low + piece, dtype=np.uint64) << np.uint64(41)

@@ -6,8 +6,8 @@ from collections import Counter
 
 import numpy as np
 
-from model_check.explore.native.compiler import Entry
-from model_check.explore.native.runtime import draw
+from model_check.explore.native.compiling.compiler import Entry
+from model_check.explore.native.compiling.runtime import draw
 from model_check.explore.random_walks import Draws, Task, Walker, walk
 from spec.consensus import Consensus
 from spec.language import Scope

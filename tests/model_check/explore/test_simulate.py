@@ -7,7 +7,7 @@ import pytest
 from ionian import simulate
 from ionian.cli.main import run
 from model_check.explore.audit.reference import AuditError
-from model_check.explore.native.engine import Engine
+from model_check.explore.native.searching.engine import Engine
 from spec.any_raft import AnyRaft
 from spec.language import Scope, SpecError
 from spec.paxos import Paxos

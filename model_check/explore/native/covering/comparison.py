@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from model_check.explore.native.actions import define
+from model_check.explore.native.compiling.runtime import TAG_SHIFT
 from model_check.explore.native.covering.shadows import Shadows
-from model_check.explore.native.emitter import Writer
-from model_check.explore.native.layout import TAG_SHIFT, WORD_BITS, Slot
-from model_check.explore.native.signatures import members_of
-from model_check.explore.native.symmetry import Orbit, symmetric_sorts
+from model_check.explore.native.generating.actions import define
+from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.layout import WORD_BITS, Slot
+from model_check.explore.native.generating.signatures import members_of
+from model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
 
 _PAIR = "C, c, m, S, o, n"
 

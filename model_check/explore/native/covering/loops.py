@@ -18,7 +18,7 @@ from typing import Any
 
 import numpy as np
 
-from model_check.explore.native.kernel import (
+from model_check.explore.native.compiling.kernel import (
     ACCEPTED,
     EDGES,
     FIXED_WORDS,
@@ -42,7 +42,7 @@ from model_check.explore.native.kernel import (
     print_of,
     successors,
 )
-from model_check.explore.native.runtime import (
+from model_check.explore.native.compiling.runtime import (
     copy_words,
     count_bits,
     fingerprint,

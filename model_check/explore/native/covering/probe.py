@@ -14,7 +14,7 @@ import numpy as np
 from model_check.explore.audit.covering import CoveringAudit
 from model_check.explore.audit.reference import AuditError, Reference, weight
 from model_check.explore.audit.sample import Budget
-from model_check.explore.native import kernel
+from model_check.explore.native.compiling import kernel
 from model_check.explore.native.covering import loops
 from spec.language import State
 

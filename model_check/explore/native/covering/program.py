@@ -5,14 +5,14 @@ from __future__ import annotations
 from functools import partial
 
 from model_check.behaviour.fairness import Fairness
-from model_check.explore.native import kernel
-from model_check.explore.native.actions import write_actions
-from model_check.explore.native.codegen import Program
+from model_check.explore.native.compiling import kernel
 from model_check.explore.native.covering import loops
 from model_check.explore.native.covering.comparison import Comparison
 from model_check.explore.native.covering.shadows import Shadows
 from model_check.explore.native.covering.steps import CoveringAction, write_saturation
-from model_check.explore.native.dead_messages import Receipts, tables, write_forgetting
+from model_check.explore.native.generating.actions import write_actions
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.generating.dead_messages import Receipts, tables, write_forgetting
 
 
 class CoveringProgram(Program):

@@ -22,13 +22,14 @@ from model_check.explore.contract import (
     ending_in_order,
 )
 from model_check.explore.estimate import estimate
-from model_check.explore.native import kernel
+from model_check.explore.native.compiling import kernel
 from model_check.explore.native.covering import loops
 from model_check.explore.native.covering.probe import CoveringProbe
 from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.covering.store import Kept, Successors, Worker
 from model_check.explore.native.covering.waiting import Waiting
-from model_check.explore.native.engine import PROGRESS_SECONDS, Engine, Words
+from model_check.explore.native.searching.engine import PROGRESS_SECONDS, Engine
+from model_check.explore.native.storing.table import Words
 from model_check.explore.reduction.covering import Link, replay
 from spec.language import Protocol, State
 

@@ -20,11 +20,11 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore.native.actions import BEFORE, define
-from model_check.explore.native.dead_messages import answer_code
-from model_check.explore.native.emitter import Writer
-from model_check.explore.native.expressions import Translator
-from model_check.explore.native.layout import WORD_BITS, Slot
+from model_check.explore.native.generating.actions import BEFORE, define
+from model_check.explore.native.generating.dead_messages import answer_code
+from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.expressions import Translator
+from model_check.explore.native.generating.layout import WORD_BITS, Slot
 from model_check.explore.reduction.abstract_run import Free
 from model_check.explore.reduction.dead_messages import ANSWERED, LIVE, Receipt
 from model_check.explore.reduction.messages import MessageReduction

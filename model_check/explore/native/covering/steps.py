@@ -7,10 +7,10 @@ step uses the same copy of the state. A message that the shadow has is not sent 
 from __future__ import annotations
 
 from model_check.behaviour.fairness import Declaration
-from model_check.explore.native.actions import NEXT, SLACK, ActionTranslator, define
 from model_check.explore.native.covering.shadows import Shadows
-from model_check.explore.native.emitter import Writer
-from model_check.explore.native.layout import WORD_BITS
+from model_check.explore.native.generating.actions import NEXT, SLACK, ActionTranslator, define
+from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.layout import WORD_BITS
 from model_check.explore.reduction.monotone import reads
 from spec.language import ir
 

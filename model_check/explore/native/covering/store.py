@@ -5,9 +5,10 @@ from __future__ import annotations
 import numpy as np
 
 from model_check.explore.contract import Stopped
-from model_check.explore.native import kernel
+from model_check.explore.native.compiling import kernel
 from model_check.explore.native.covering import loops
-from model_check.explore.native.engine import PIECE, Batch, Engine, Places, Prints, Words, padded
+from model_check.explore.native.searching.engine import Batch, Engine, padded
+from model_check.explore.native.storing.table import PIECE, Places, Prints, Words
 
 
 class Kept:

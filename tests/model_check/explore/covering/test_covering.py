@@ -11,9 +11,10 @@ from ionian.cli.main import run
 from model_check.behaviour.trace import first_wrong_step
 from model_check.explore.check import check
 from model_check.explore.contract import Options
-from model_check.explore.native import engine, layout
 from model_check.explore.native.covering import loops, search, shadows, store
-from model_check.explore.native.explorer import Explorer
+from model_check.explore.native.generating import layout
+from model_check.explore.native.searching import engine
+from model_check.explore.native.searching.explorer import Explorer
 from model_check.explore.reduction import cached_tables
 from model_check.explore.reduction.messages import message_sets, only_sends
 from model_check.explore.refine import refine

@@ -10,12 +10,13 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from model_check.explore.native import actions, runtime
-from model_check.explore.native.codegen import Program
-from model_check.explore.native.emitter import Writer
-from model_check.explore.native.expressions import Translator
-from model_check.explore.native.layout import Layout, Slot
-from model_check.explore.native.symmetry import Orbit
+from model_check.explore.native.compiling import runtime
+from model_check.explore.native.generating import actions
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.expressions import Translator
+from model_check.explore.native.generating.layout import Layout, Slot
+from model_check.explore.native.generating.symmetry import Orbit
 from spec.language import ir
 from spec.language.comparisons import Comparisons
 from spec.language.types import SortType

@@ -18,7 +18,8 @@ from differential import random_state, random_value
 from random_protocols import Generator
 from spec_files import load
 
-from model_check.explore.native.layout import MASK_LIMIT, TAG_SHIFT, Layout
+from model_check.explore.native.compiling.runtime import TAG_SHIFT
+from model_check.explore.native.generating.layout import MASK_LIMIT, Layout
 from spec.language import Scope, ScopeError, SpecError
 from spec.language.types import SetType
 from spec.language.values import sort_key

@@ -26,10 +26,12 @@ from ionian.cli import main
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.explore.check import check
 from model_check.explore.contract import Options, Save
-from model_check.explore.native import engine, explore, explorer, on_disk, saved
-from model_check.explore.native.chunks import FINGERPRINT
-from model_check.explore.native.codegen import Program
-from model_check.explore.native.on_disk import SavedExplorer
+from model_check.explore.native import explore
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.searching import engine, explorer, on_disk
+from model_check.explore.native.searching.on_disk import SavedExplorer
+from model_check.explore.native.storing import saved
+from model_check.explore.native.storing.chunks import FINGERPRINT
 from spec.language import IonianError, Scope
 from spec.paxos import Paxos
 
@@ -347,7 +349,7 @@ def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
 KILLED = """
 import os, sys
 from ionian.cli.main import run
-from model_check.explore.native import on_disk
+from model_check.explore.native.searching import on_disk
 
 def count(frame, event, argument):
     global left

@@ -13,7 +13,7 @@ from differential import compare_walks
 from ionian import simulate
 from model_check.explore import native
 from model_check.explore.contract import Progress
-from model_check.explore.native import random_walks as walker
+from model_check.explore.native.searching import random_walks as walker
 from model_check.explore.random_walks import Task
 from spec.language import Scope, SpecError
 from spec.paxos import Paxos

@@ -15,9 +15,8 @@ from ionian.cli.common import settings_of
 from ionian.cli.main import run
 from model_check.explore import interpreter
 from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.compiler import Entry
-from model_check.explore.native.layout import TAG_SHIFT
-from model_check.explore.native.runtime import same_but
+from model_check.explore.native.compiling.compiler import Entry
+from model_check.explore.native.compiling.runtime import TAG_SHIFT, same_but
 from model_check.explore.reduction import messages as eager
 from model_check.explore.reduction.messages import message_sets
 from model_check.explore.refine import refine

@@ -1,0 +1,45 @@
+"""Chooses the explorer and the program for some options."""
+
+from __future__ import annotations
+
+from model_check.explore.contract import Options, Outcome
+from model_check.explore.native.covering.program import CoveringProgram
+from model_check.explore.native.covering.search import CoveringSearch
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.generating.layout import Layout
+from model_check.explore.native.searching.engine import generating
+from model_check.explore.native.searching.explorer import Explorer
+from model_check.explore.native.searching.on_disk import SavedExplorer
+from spec.language import Protocol, State
+
+
+def explore(protocol: Protocol, options: Options) -> Outcome:
+    """Breadth-first search with compiled code, in the order of `model_check/explore/contract.py`.
+
+    Raises ScopeError if the scope does not fit the layout, and IonianError if an expression has no
+    value.
+    """
+    if options.cover and not options.save:
+        return CoveringSearch(protocol, options).run()
+    if options.save:
+        return SavedExplorer(protocol, options).run()
+    return Explorer(protocol, options).run()
+
+
+def explore_for(protocol: Protocol, options: Options, state: State) -> tuple[Outcome, bool]:
+    """The same search, and whether it visited a state (or, with symmetry, a permutation of it).
+
+    States are compared by fingerprint.
+    """
+    explorer = Explorer(protocol, options)
+    outcome = explorer.run()
+    return outcome, explorer.visited(state)
+
+
+def source(
+    protocol: Protocol, symmetry: bool = False, eager: bool = False, cover: bool = False
+) -> str:
+    """The generated program of a search, as `--print-code` shows it."""
+    with generating():
+        options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
+        return (CoveringProgram if cover else Program)(Layout(protocol), options).source

@@ -1,0 +1,526 @@
+"""The loops of breadth-first search, and the functions that all kinds of search share.
+
+The text of these functions is added to the generated functions `successors`, `check_state`,
+`check_step`, `note_end`, `only_sends`, `expandable`, `print_of` and `extra_of`, and compiled with
+them. `walk_kernel.py` has the loops of random walks. `enter` enters the first states. Then each
+slice of the frontier goes through three phases, each run by all workers:
+
+1. `expand`: each worker generates the successors of its part of the slice, and keeps those that may
+   be new.
+2. `claim`: each worker enters the kept states that belong to its shard, in order. The first of
+   equal states wins.
+3. `absorb`: each worker checks the accepted states of its part and closes the gaps. The result is
+   the next frontier, in order.
+
+Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_print` fingerprints,
+`found_meta` (parent << 40 | position of the step << 24 | its label << 8 | action), and `accepted`
+flags. `evaluated` counts the argument tuples tried for each action; after these, it has for each
+action the last state in which it would have left the scope, plus 1; then the number of states that
+end only because of the scope, and the first deadlock, plus 1. `notes` has counters, and bit masks
+of the rules removed and of the properties and constraints wanted. So one compiled program serves
+all of them.
+
+With `GRAPH`, the search also makes the graph for liveness. A step's label is then `Fairness.of`
+plus 1, and a fair step that would leave the scope gives a row without words. `edges` has two words
+for each such step, and for each step that changes the state: its meta, and the fingerprint of
+the state after it (0 outside the scope).
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+import numpy as np
+
+from model_check.explore.native.compiling.runtime import (
+    copy_words,
+    extra_at,
+    holds_print,
+    home,
+    insert_print,
+    prefetch,
+    print_at,
+    put_print,
+    shard_of,
+    tail_hash_of,
+)
+
+# Positions in `notes`. The first two count the rows of the batch and their words.
+ROWS, WORDS, POSITION, UNDEFINED, FULL, FOUND, FOUND_END, GENERATED = range(8)
+STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_AHEAD, EDGES = (
+    range(8, 16)
+)
+REMOVED_RULES, WANTED_STATES, WANTED_STEPS, WANTED_CONSTRAINTS = range(16, 20)
+NOTES = 20
+MOSTLY_NEW = ACCEPTED
+"""Until `absorb`, this note says that several workers leave all look-ups to `claim`."""
+BATCH = 2048
+AHEAD = 256
+# The position of a step, its label and a state's number of children have 16 bits, the number of an
+# action 8.
+MOST_SUCCESSORS = 65_535
+MOST_ACTIONS = 256
+NONE = -1
+STOPPED = -1
+"""In `notes[UNDEFINED]`: the time is up. Loops then end, as if an expression had no value."""
+
+NEVER = np.iinfo(np.int64).max
+
+# Placeholders for the generated functions and constants.
+successors: Any = None
+check_state: Any = None
+check_step: Any = None
+expandable: Any = None
+note_end: Any = None
+print_of: Any = None
+extra_of: Any = None
+only_sends: Any = None
+forget: Any = None
+truth_of: Any = None
+FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = TAILS = 0
+
+
+def move_prints(old, low, high, new, shard, new_size):
+    """Copy the fingerprints at the places low..high-1 of one shard into the new, larger table.
+
+    Their order stays the same.
+    """
+    for i in range(low, high):
+        mark = print_at(old, i, WIDE)
+        if mark != np.uint64(0):
+            insert_print(new, shard, new_size, mark, extra_at(old, i, WIDE), WIDE)
+
+
+def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, notes):
+    """Reduce the steps of one state, which are the rows from `first` on: remove their dead
+    messages, and move the rows together.
+
+    If a step then only adds messages, it is the only one that stays. Most steps change nothing;
+    these have no dead messages.
+    """
+    end = cand_at[first]
+    for k in range(first, notes[ROWS]):
+        at = cand_at[k]
+        length = cand_at[k + 1] - at
+        if not same_rows(rows, start, FIXED_WORDS + tail, cand, at, length):
+            left, cand_tail[k] = forget(cand, at, length - FIXED_WORDS, cand_tail[k], notes)
+            length = FIXED_WORDS + left
+            if only_sends(rows, start, tail, cand, at, left) and not same_rows(
+                rows, start, FIXED_WORDS + tail, cand, at, length
+            ):
+                send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes)
+                return
+        if end != at:
+            for j in range(length):
+                cand[end + j] = cand[at + j]
+        cand_at[k] = end
+        end += length
+    cand_at[notes[ROWS]] = end
+    notes[WORDS] = end
+
+
+def send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes):
+    """Partial-order reduction: row k replaces all rows from `first` on."""
+    at, to = cand_at[k], cand_at[first]
+    for j in range(length):
+        cand[to + j] = cand[at + j]
+    cand_at[first + 1] = to + length
+    cand_tail[first] = cand_tail[k]
+    cand_meta[first] = cand_meta[k]
+    notes[ROWS] = first + 1
+    notes[WORDS] = to + length
+
+
+def generate(
+    frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved
+):
+    """Generate the successors of the states from `parent` on, until the batch is full.
+
+    Returns the first state that is not finished.
+
+    The search stops early at a state if the buffers are too small (`notes[FULL]`), if an expression
+    has no value (`notes[UNDEFINED]`), or if the state has too many steps. `saved` keeps the counts
+    of `evaluated` from before the batch, and from before the present state. They are restored if
+    the work must be repeated.
+    """
+    actions = evaluated.size
+    for j in range(actions):
+        saved[j] = evaluated[j]
+    notes[ROWS] = 0
+    notes[WORDS] = 0
+    while parent < high and notes[ROWS] < BATCH:
+        start = offsets[parent]
+        tail = length_at(offsets, parent) - FIXED_WORDS
+        if expandable(frontier, start, tail, notes):
+            count_before, end_before = notes[ROWS], notes[WORDS]
+            notes[POSITION] = 0
+            copy_words(saved, actions, evaluated, 0, actions)
+            tail_hash = tail_hash_of(frontier, start + FIXED_WORDS, tail)
+            successors(
+                frontier,
+                start,
+                tail,
+                tail_hash,
+                parent,
+                cand,
+                cand_at,
+                cand_tail,
+                cand_meta,
+                notes,
+                evaluated,
+            )
+            if notes[FULL] != 0:
+                notes[ROWS], notes[WORDS] = count_before, end_before
+                for j in range(actions):
+                    evaluated[j] = saved[actions + j]
+                return parent
+            if notes[POSITION] == 0:
+                note_end(frontier, start, tail, parent, notes, evaluated)
+            if EAGER:
+                forget_dead(
+                    frontier, start, tail, count_before, cand, cand_at, cand_tail, cand_meta, notes
+                )
+        if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+            return parent
+        parent += 1
+    return parent
+
+
+def length_at(offsets, k):
+    """The length of row k. Without tails it is a constant, and loops over a row disappear."""
+    return offsets[k + 1] - offsets[k] if TAILS else FIXED_WORDS
+
+
+def same_states(a, a_start, a_length, b, b_start, b_length):
+    """Like `same_rows`, but with one branch for all fixed words."""
+    difference = 0
+    for j in range(FIXED_WORDS):
+        difference |= a[a_start + j] ^ b[b_start + j]
+    return difference == 0 and same_rows(
+        a,
+        a_start + FIXED_WORDS,
+        a_length - FIXED_WORDS,
+        b,
+        b_start + FIXED_WORDS,
+        b_length - FIXED_WORDS,
+    )
+
+
+def same_rows(a, a_start, a_length, b, b_start, b_length):
+    """Whether two rows are equal."""
+    if a_length != b_length:
+        return False
+    for j in range(a_length):
+        if a[a_start + j] != b[b_start + j]:
+            return False
+    return True
+
+
+def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges):
+    """Check the steps of a batch, and compute the fingerprint of the state after each.
+
+    The fingerprints replace the hashes in `cand_tail`. A step that changes nothing gets 0.
+    """
+    idle = NONE
+    for k in range(notes[ROWS]):
+        at = cand_at[k]
+        length = length_at(cand_at, k)
+        meta = cand_meta[k]
+        parent = meta >> 40
+        if GRAPH and cand_at[k + 1] == at:
+            cand_tail[k] = np.uint64(0)
+            add_edge(edges, notes, meta, cand_tail[k])
+            continue
+        enabled[meta & 255] += 1
+        notes[GENERATED] += 1
+        start = offsets[parent]
+        before = length_at(offsets, parent)
+        same = same_states(rows, start, before, cand, at, length)
+        # All steps of a state that change nothing are equal, so check only one of them.
+        if STEP_PROPERTIES and not (same and idle == parent):
+            bad = check_step(
+                rows, start, before - FIXED_WORDS, cand, at, length - FIXED_WORDS, notes, seen
+            )
+            if notes[UNDEFINED] != 0:
+                notes[NEXT_PARENT] = parent
+                return
+            if bad != NONE and notes[STEP_BAD] == NONE:
+                notes[STEP_BAD] = meta
+                notes[STEP_PROPERTY] = bad
+        if same:
+            idle = parent
+            cand_tail[k] = np.uint64(0)
+        else:
+            cand_tail[k] = print_of(cand, at, length - FIXED_WORDS, cand_tail[k])
+            if GRAPH:
+                add_edge(edges, notes, meta, cand_tail[k])
+
+
+def add_edge(edges, notes, meta, mark):
+    """Note a step for the graph."""
+    edges[notes[EDGES]] = meta
+    edges[notes[EDGES] + 1] = mark
+    notes[EDGES] += 2
+
+
+def read_ahead(prints, low, high, table, shards, shard_size):
+    """Ask for the places of some fingerprints, and for those after them.
+
+    These loads do not wait for each other.
+    """
+    for k in range(low, high):
+        place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (
+            1 + 2 * WIDE
+        )
+        prefetch(table, place)
+        prefetch(table, place + 8)
+
+
+def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras):
+    """List those of the rows low..high-1 that change the state, and that this worker has not found
+    lately. Returns their number.
+
+    Most duplicates are found in `recent`, which fits a core's cache. The loop has no branch that is
+    hard to predict.
+    """
+    count = 0
+    for k in range(low, high):
+        mark, extra = cand_tail[k], np.uint64(0)
+        if WIDE and mark != 0:
+            extra = extra_of(cand, cand_at[k], length_at(cand_at, k) - FIXED_WORDS)
+        spot = home(mark, recent.size // (1 + 2 * WIDE))
+        rows[count], marks[count], extras[count] = k, mark, extra
+        count += int(mark != 0) & int(
+            (print_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra) != 0
+        )
+        put_print(recent, spot, mark, extra, WIDE)
+    return count
+
+
+def keep_unknown(
+    cand,
+    cand_at,
+    cand_tail,
+    cand_meta,
+    found,
+    found_at,
+    found_print,
+    found_meta,
+    recent,
+    table,
+    shards,
+    shard_size,
+    notes,
+):
+    """Copy the states of a batch that may be new to `found`.
+
+    A single worker also enters them into the table; several do that in `claim`.
+    """
+    rows, marks, extras = (
+        np.empty(AHEAD, np.int64),
+        np.empty(AHEAD, np.uint64),
+        np.empty(AHEAD, np.uint64),
+    )
+    looks = shards == 1 or notes[MOSTLY_NEW] == 0
+    for low in range(0, notes[ROWS], AHEAD):
+        count = not_recent(
+            cand,
+            cand_at,
+            cand_tail,
+            low,
+            min(low + AHEAD, notes[ROWS]),
+            recent,
+            rows,
+            marks,
+            extras,
+        )
+        if looks:
+            read_ahead(marks, 0, count, table, shards, shard_size)
+        for i in range(count):
+            k, mark, extra = rows[i], marks[i], extras[i]
+            if shards == 1:
+                known = not insert_print(table, 0, shard_size, mark, extra, WIDE)
+            else:
+                known = looks and holds_print(
+                    table, shard_of(mark, shards), shard_size, mark, extra, WIDE
+                )
+            if not known:
+                number, end, length = notes[FOUND], notes[FOUND_END], length_at(cand_at, k)
+                copy_words(found, end, cand, cand_at[k], length)
+                found_at[number + 1] = end + length
+                put_print(found_print, number, mark, extra, WIDE)
+                found_meta[number] = cand_meta[k]
+                notes[FOUND] = number + 1
+                notes[FOUND_END] = end + length
+
+
+def expand(
+    frontier, offsets, low, high, cand, cand_at, cand_tail, cand_meta, found, found_at, found_print,
+    found_meta, recent,
+    table, shards, shard_size, notes, evaluated, saved, enabled, seen, edges,
+):  # fmt: skip
+    """Phase 1: generate and check the steps of the states low..high-1.
+
+    Stops early at a state if the buffers are nearly full.
+    """
+    parent = low
+    while parent < high:
+        first = parent
+        parent = generate(
+            frontier,
+            offsets,
+            first,
+            high,
+            cand,
+            cand_at,
+            cand_tail,
+            cand_meta,
+            notes,
+            evaluated,
+            saved,
+        )
+        if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+            notes[NEXT_PARENT] = parent
+            return
+        count = notes[ROWS]
+        crowded = (
+            notes[FOUND] + count + 1 >= found_at.size
+            or notes[FOUND_END] + notes[WORDS] + 64 >= found.size
+        )
+        if (
+            crowded
+            or (GRAPH and notes[EDGES] + 2 * count > edges.size)
+            or (parent == first and notes[FULL] != 0)
+        ):
+            notes[NEXT_PARENT] = first
+            notes[FULL] = 1
+            for j in range(evaluated.size):
+                evaluated[j] = saved[j]
+            return
+        notes[FULL] = 0
+        examine(frontier, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges)
+        if notes[UNDEFINED] != 0:
+            return
+        keep_unknown(
+            cand,
+            cand_at,
+            cand_tail,
+            cand_meta,
+            found,
+            found_at,
+            found_print,
+            found_meta,
+            recent,
+            table,
+            shards,
+            shard_size,
+            notes,
+        )
+    notes[NEXT_PARENT] = high
+
+
+def claim(found_print, accepted, count, table, shard, shards, shard_size, own, own_print, notes):
+    """Phase 2 for one shard: enter its fingerprints into the table, in order.
+
+    `accepted` says which of them were new.
+
+    `own` and `own_print` are buffers for the positions and the fingerprints that belong to this
+    shard.
+    """
+    low = 0
+    while low < count:
+        high = min(count, low + AHEAD)
+        # Collect them without a branch, because the processor would mispredict it half the time.
+        mine = 0
+        for k in range(low, high):
+            own[mine] = k
+            mark = print_at(found_print, k, WIDE)
+            own_print[mine] = mark
+            mine += np.int64(shard_of(mark, shards) == shard)
+        read_ahead(own_print, 0, mine, table, shards, shard_size)
+        for j in range(mine):
+            new = insert_print(
+                table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE
+            )
+            # Write seldom: all workers share these lines of the cache.
+            if accepted[own[j]] != new:
+                accepted[own[j]] = new
+        low = high
+
+
+def absorb(
+    found, found_at, found_meta, accepted, count, low, children, positions, notes, new, seen
+):
+    """Phase 3: check the accepted states, and move their rows together.
+
+    Also count the children of each parent.
+    """
+    kept = 0
+    for k in range(count):
+        if accepted[k]:
+            start = found_at[k]
+            length = length_at(found_at, k)
+            end = found_at[kept]
+            if end != start:
+                for j in range(length):
+                    found[end + j] = found[start + j]
+            meta = found_meta[k]
+            children[(meta >> 40) - low] += 1
+            positions[kept] = (meta >> 24) & 65535
+            new[meta & 255] += 1
+            found_at[kept + 1] = end + length
+            kept += 1
+            bad = check_state(found, end, length - FIXED_WORDS, notes, seen)
+            if notes[UNDEFINED] != 0:
+                notes[NEXT_PARENT] = meta >> 40
+                return
+            if bad != NONE and notes[STATE_BAD] == NONE:
+                notes[STATE_BAD] = meta
+                notes[STATE_PROPERTY] = bad
+    notes[ACCEPTED] = kept
+
+
+def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
+    """Enter the initial states into the table. `absorb` then checks those that are new."""
+    for k in range(count):
+        start = offsets[k]
+        tail = offsets[k + 1] - start - FIXED_WORDS
+        mark = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
+        accepted[k] = insert_print(
+            table, shard_of(mark, shards), shard_size, mark, extra_of(rows, start, tail), WIDE
+        )
+        meta[k] = k << 24
+
+
+def describe(rows, offsets, prints, truth, notes):
+    """For the graph: write the fingerprints of some states, and the truth of the temporal
+    properties' predicates in them.
+    """
+    at = 0
+    for k in range(prints.size):
+        start = offsets[k]
+        tail = offsets[k + 1] - start - FIXED_WORDS
+        prints[k] = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
+        at = truth_of(rows, start, tail, notes, truth, at)
+        if notes[UNDEFINED] != 0:
+            notes[NEXT_PARENT] = k
+            return
+
+
+def seek_witnesses(seen, reached, depth):
+    """Call this before a state or step at `depth` is checked.
+
+    It marks the witnesses that need no check: those reached at this depth or earlier.
+    """
+    for i in range(seen.size):
+        seen[i] = 1 if reached[i] <= depth else 0
+
+
+def note_witnesses(seen, reached, depth):
+    """Call this after the check.
+
+    It stores `depth` for each witness that was reached for the first time, or earlier than before.
+    """
+    for i in range(seen.size):
+        if seen[i] != 0 and reached[i] > depth:
+            reached[i] = depth

@@ -1,0 +1,308 @@
+"""Functions that every generated program uses: hashing, the table of fingerprints, and the tail of
+a row.
+
+They work on arrays, and are compiled into the program that calls them. With IONIAN_PROGRAM=python
+they run as Python, for debugging. A greater fingerprint has a later place in its shard, so the
+table can be enlarged in one pass.
+
+A fingerprint has 64 bits. A *wide* one has 32 *extra* bits from a second hash, and takes three
+places in an array of 32-bit numbers.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+
+TAG_SHIFT = 56
+"""A word of a tail has the number of its variable from this bit on."""
+
+_K1 = np.uint64(0x9E3779B97F4A7C15)
+_K2 = np.uint64(0xD6E8FEB86659FD93)
+_K3 = np.uint64(0xA0761D6478BD642F)
+SALT = np.uint64(0xE7037ED1A0B428DB)
+_S32 = np.uint64(32)
+_S29 = np.uint64(29)
+_S58 = np.uint64(58)
+_ZERO = np.uint64(0)
+_LOW = np.uint64(0xFFFFFFFF)
+_ONE = np.uint64(1)
+_DE_BRUIJN = np.uint64(0x03F79D71B4CB0A89)
+_BIT_OF = np.zeros(64, np.int64)
+for _i in range(64):
+    _BIT_OF[((0x03F79D71B4CB0A89 << _i) & 0xFFFFFFFFFFFFFFFF) >> 58] = _i
+
+
+def lowest_bit(mask):
+    """The number of the lowest bit that is set in a positive mask (de Bruijn multiplication)."""
+    low = np.uint64(mask & -mask)
+    return _BIT_OF[np.int64((low * _DE_BRUIJN) >> _S58)]
+
+
+def count_bits(mask):
+    """The number of bits that are set in a mask."""
+    count = 0
+    while mask != 0:
+        mask &= mask - 1
+        count += 1
+    return count
+
+
+def prefetch(array, i):
+    """Ask the processor to load an element into its cache. It may lie outside the array."""
+
+
+def read_anew(array, i):
+    """An element that another thread may change. Compiled code reads it each time."""
+    return array[i]
+
+
+def copy_words(target, start, source, first, count):
+    """Copy words to a place that does not overlap theirs. Compiled code moves several at once."""
+    target[start : start + count] = source[first : first + count]
+
+
+def stir(word):
+    """A quick hash, for signatures: there, a collision costs only time."""
+    h = (word ^ (word >> _S32)) * _K1
+    return h ^ (h >> _S29)
+
+
+def mix(word):
+    """A hash of 64 bits. Different words have different hashes."""
+    h = np.uint64(word) * _K1
+    h = (h ^ (h >> _S32)) * _K2
+    h = (h ^ (h >> _S29)) * _K3
+    return h ^ (h >> _S32)
+
+
+def fingerprint(rows, start, fixed_words, tail_hash):
+    """The fingerprint of a row, never 0.
+
+    It depends on the order of the fixed words, but not on the order of the words in the tail.
+    """
+    h = np.uint64(tail_hash)
+    for j in range(fixed_words):
+        h = (h ^ np.uint64(rows[start + j])) * _K1
+        h = (h ^ (h >> _S32)) * _K2
+        h = h ^ (h >> _S29)
+    h = mix(h)
+    return h if h != _ZERO else _ONE
+
+
+def tail_hash_of(rows, start, length):
+    """The hash of a tail: the sum of the hashes of its words."""
+    total = _ZERO
+    for j in range(length):
+        total += mix(rows[start + j])
+    return total
+
+
+def salted_hash_of(rows, start, length):
+    """A second hash of a tail. The extra bits of a wide fingerprint begin with it."""
+    total = SALT
+    for j in range(length):
+        total += mix(np.uint64(rows[start + j]) ^ SALT)
+    return total
+
+
+def tail_has(rows, start, length, word):
+    """Whether a tail contains a word."""
+    for j in range(length):
+        if rows[start + j] == word:
+            return True
+    return False
+
+
+def tail_insert(rows, start, length, word, total):
+    """Insert a word into a sorted tail. Returns the new length and hash."""
+    j = length
+    while j > 0 and rows[start + j - 1] > word:
+        j -= 1
+    if j > 0 and rows[start + j - 1] == word:
+        return length, total
+    for k in range(length, j, -1):
+        rows[start + k] = rows[start + k - 1]
+    rows[start + j] = word
+    return length + 1, total + mix(word)
+
+
+def tail_remove(rows, start, length, word, total):
+    """Remove a word from a sorted tail. Returns the new length and hash."""
+    for j in range(length):
+        if rows[start + j] == word:
+            for k in range(j, length - 1):
+                rows[start + k] = rows[start + k + 1]
+            return length - 1, total - mix(word)
+    return length, total
+
+
+def tail_clear(rows, start, length, tag, total):
+    """Remove all words with a given tag from a tail. Returns the new length and hash."""
+    kept = 0
+    for j in range(length):
+        word = rows[start + j]
+        if word >> TAG_SHIFT == tag:
+            total -= mix(word)
+        else:
+            rows[start + kept] = word
+            kept += 1
+    return kept, total
+
+
+def tail_count(rows, start, length, tag):
+    """The number of words in a tail that have a given tag."""
+    count = 0
+    for j in range(length):
+        if rows[start + j] >> TAG_SHIFT == tag:
+            count += 1
+    return count
+
+
+def same_but(a, i, a_end, b, j, b_end, tags):
+    """Whether two tails are equal, if words with certain tags are ignored.
+
+    `tags` has one bit for each of these tags.
+    """
+    while True:
+        while i < a_end and (tags >> (a[i] >> TAG_SHIFT)) & 1 != 0:
+            i += 1
+        while j < b_end and (tags >> (b[j] >> TAG_SHIFT)) & 1 != 0:
+            j += 1
+        if i == a_end or j == b_end:
+            return i == a_end and j == b_end
+        if a[i] != b[j]:
+            return False
+        i += 1
+        j += 1
+
+
+def ascending(order, marks):
+    """Whether a permutation puts elements with smaller marks first.
+
+    Programs that an earlier release has printed call it.
+    """
+    for e in range(marks.size):
+        for f in range(marks.size):
+            if order[e] < order[f] and marks[e] > marks[f]:
+                return False
+    return True
+
+
+def shard_of(print_, shards):
+    """The shard of a fingerprint.
+
+    It is computed from the low bits by a multiplication, which is faster than a division.
+    """
+    return np.int64(((print_ & _LOW) * np.uint64(shards)) >> _S32)
+
+
+def home(print_, shard_size):
+    """The place in a shard where the search for a fingerprint begins.
+
+    A greater fingerprint never has an earlier place.
+    """
+    return np.int64(((print_ >> _S32) * np.uint64(shard_size)) >> _S32)
+
+
+def print_at(prints, k, wide):
+    """The first 64 bits of fingerprint k of an array."""
+    if wide:
+        return np.uint64(prints[3 * k]) | np.uint64(prints[3 * k + 1]) << _S32
+    return np.uint64(prints[k])
+
+
+def extra_at(prints, k, wide):
+    """The extra bits of fingerprint k of an array; 0 if it has none."""
+    return np.uint64(prints[3 * k + 2]) if wide else _ZERO
+
+
+def put_print(prints, k, print_, extra, wide):
+    """Write fingerprint k of an array."""
+    if wide:
+        prints[3 * k] = print_ & _LOW
+        prints[3 * k + 1] = print_ >> _S32
+        prints[3 * k + 2] = extra
+    else:
+        prints[k] = print_
+
+
+def place_of(table, shard, shard_size, print_, extra, wide):
+    """The place of a fingerprint in the table.
+
+    If the table does not have it: the empty place where it belongs.
+    """
+    base = shard * shard_size
+    slot = home(print_, shard_size)
+    while True:
+        found = print_at(table, base + slot, wide)
+        if found == _ZERO or (found == print_ and extra_at(table, base + slot, wide) == extra):
+            return base + slot
+        slot += 1
+        if slot == shard_size:
+            slot = 0
+
+
+def holds_print(table, shard, shard_size, print_, extra, wide):
+    """Whether a shard contains a fingerprint."""
+    return print_at(table, place_of(table, shard, shard_size, print_, extra, wide), wide) != _ZERO
+
+
+def insert_print(table, shard, shard_size, print_, extra, wide):
+    """Insert a fingerprint into its shard. Returns whether it was new."""
+    place = place_of(table, shard, shard_size, print_, extra, wide)
+    if print_at(table, place, wide) != _ZERO:
+        return False
+    put_print(table, place, print_, extra, wide)
+    return True
+
+
+def number_states(prints, pairs):
+    """Fill a hash table with pairs of words: the fingerprint of each state, and its number."""
+    for k in range(prints.size):
+        at = pair_of(pairs, prints[k])
+        pairs[at], pairs[at + 1] = prints[k], k
+
+
+def pair_of(pairs, wanted):
+    """The place of a fingerprint in the table of `number_states`, or the empty place where it
+    belongs.
+    """
+    at = 2 * home(wanted, pairs.size >> 1)
+    while pairs[at] != wanted and pairs[at] != 0:
+        at = at + 2 if at + 2 < pairs.size else 0
+    return at
+
+
+def number_edges(edges, base, pairs, sources, targets, labels, ends):
+    """Turn the `edges` of `kernel.py` into numbers.
+
+    Steps within the scope go to `ends[0]` and upwards, the others to below `ends[1]`.
+
+    It reads ahead as `kernel.py` does, so its result has no meaning.
+    """
+    front, back, ahead = ends[0], ends[1], _ZERO
+    for low in range(0, edges.size, 512):
+        high = min(low + 512, edges.size)
+        for k in range(low, high, 2):
+            ahead ^= pairs[2 * home(edges[k + 1], pairs.size >> 1)]
+        for k in range(low, high, 2):
+            meta, mark = np.int64(edges[k]), edges[k + 1]
+            if mark != 0:
+                at, front = front, front + 1
+            else:
+                at = back = back - 1
+            sources[at] = base + (meta >> 40)
+            targets[at] = pairs[pair_of(pairs, mark) + 1]
+            labels[at] = (meta >> 8 & 65535) - 1
+    ends[0], ends[1] = front, back
+    return ahead
+
+
+def draw(state, count):
+    """A random number below `count`. `state[0]` is the state of the generator (splitmix64)."""
+    state[0] += _K1
+    z = state[0]
+    z = (z ^ (z >> np.uint64(30))) * np.uint64(0xBF58476D1CE4E5B9)
+    z = (z ^ (z >> np.uint64(27))) * np.uint64(0x94D049BB133111EB)
+    z = z ^ (z >> np.uint64(31))
+    return np.int64(((z >> _S32) * np.uint64(count)) >> _S32)

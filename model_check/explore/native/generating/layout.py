@@ -1,0 +1,440 @@
+"""The layout of a state in memory: each value is a packed code, each variable a bit field in a few
+63-bit words.
+
+A *code* is a non-negative integer. Its width depends only on the type. Codes of one type are in the
+order of `sort_key`.
+
+- An element of a sort, an enumeration member, a bool: its number.
+- Option[T]: 0 for None, else 1 + code.
+- A record: the codes of its fields, the first field highest.
+- A map inside another value: the codes of its entries, that of the first key highest.
+- A sequence: (last, entry 1, ..., entry N). A window: (after, last, entry 1, ..., entry N). Empty
+  slots are 0.
+- A set with at most 63 possible members: a bit mask by *rank*. Ranks number the values of a type
+  without gaps.
+
+A state is a row of int64 words. First comes the fixed part: the bit fields. They use at most 63
+bits of a word, so no word is negative. Then comes the *tail*: the members of all sets that have too
+many possible members for a mask. Each member is a word with the number of its variable on top.
+These words are in ascending order.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Set as AbstractSet
+from dataclasses import dataclass, field, replace
+from typing import Any, cast
+
+from model_check.explore.contract import NotCompilable
+from model_check.explore.native.compiling.runtime import TAG_SHIFT
+from spec.language import Protocol, ScopeError, Seq, State, Window
+from spec.language.ir import Variable
+from spec.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    elements_of,
+    number_of_elements,
+    number_of_keys,
+)
+from spec.language.values import Map, sort_key
+
+WORD_BITS = 63
+MASK_LIMIT = 63
+BITSET_LIMIT = 504
+
+
+@dataclass(frozen=True)
+class Slot:
+    """The place of a variable in a row.
+
+    `form` is one of:
+
+    - "fields": one bit field for each entry. Each has `width` bits, with `per_word` entries in a
+      word from `word` on, or all of them in one word from bit `shift` on.
+    - "bits": one bit for each possible member, `per_word` in a word.
+    - "tail": the members are the words of the tail with tag `tag`.
+    """
+
+    variable: Variable
+    form: str
+    word: int = 0
+    shift: int = 0
+    width: int = 0
+    per_word: int = 0
+    count: int = 1
+    tag: int = 0
+
+    @property
+    def words(self) -> int:
+        """Number of words that the slot spans."""
+        return -(-self.count // self.per_word) if self.per_word else 1
+
+    @property
+    def member(self) -> Type:
+        """The type of a set variable's members."""
+        assert isinstance(self.variable.type, SetType)
+        return self.variable.type.of
+
+
+@dataclass
+class Layout:
+    """The layout of a protocol at a scope. Raises ScopeError if a value needs more than 63 bits."""
+
+    protocol: Protocol
+    slots: dict[str, Slot] = field(default_factory=dict)
+    fixed_words: int = 0
+
+    def __post_init__(self) -> None:
+        self._decoded: dict[tuple[Type, int], Any] = {}
+        self._place()
+
+    def _too_large(self, found: str) -> ScopeError:
+        return NotCompilable(
+            f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: "
+            f"{found}"
+        )
+
+    # --- sizes of types
+
+    def size(self, type_: Type) -> int:
+        """Number of elements of a sort, an enumeration or bool."""
+        return number_of_elements(type_, self.protocol.context.sizes)
+
+    def capacity(self, type_: SeqType | WindowType) -> int:
+        """Length of the longest sequence."""
+        return self.protocol.context.sizes[type_.index.cls]
+
+    def entries(self, type_: MapType) -> int:
+        """The number of a map's entries."""
+        return number_of_keys(type_, self.protocol.context.sizes)
+
+    def parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
+        """The lowest bit and the type of each field of a record, or of each entry of a map.
+
+        The first one stands highest.
+        """
+        types = (
+            [t for _, t in type_.fields]
+            if isinstance(type_, RecordType)
+            else [type_.value] * self.entries(type_)
+        )
+        widths = list(map(self.width, types))
+        return [(sum(widths[i + 1 :]), t) for i, t in enumerate(types)]
+
+    def greatest(self, type_: Type) -> int:
+        """The greatest code of a type."""
+        match type_:
+            case OptionType(of=of):
+                return 1 + self.greatest(of)
+            case RecordType() | MapType():
+                return sum(self.greatest(t) << shift for shift, t in self.parts(type_))
+            case SetType(of=of):
+                if not 0 < self.values(of) <= MASK_LIMIT:
+                    raise self._too_large(
+                        f"a value of type {type_} has too many possible members for a word"
+                    )
+                return (1 << self.values(of)) - 1
+            case SeqType() | WindowType():
+                return (1 << self.width(type_)) - 1
+            case _:
+                return self.size(type_) - 1
+
+    def width(self, type_: Type) -> int:
+        """The number of bits of a code.
+
+        Raises ScopeError above 63, because a value must fit in a word.
+        """
+        match type_:
+            case RecordType(fields=fields):
+                bits = sum(self.width(t) for _, t in fields)
+            case MapType(value=of):
+                bits = self.entries(type_) * self.width(of)
+            case SeqType(index=index, of=of):
+                bits = self.width(index) + self.capacity(type_) * self.width(of)
+            case WindowType(index=index, of=of):
+                bits = 2 * self.width(index) + self.capacity(type_) * self.width(of)
+            case _:
+                bits = self.greatest(type_).bit_length()
+        if bits > WORD_BITS:
+            raise self._too_large(
+                f"a value of type {type_} needs {bits} bits, a word has {WORD_BITS}"
+            )
+        return bits
+
+    def values(self, type_: Type) -> int:
+        """The number of values of a type; 0 if they have no ranks, because the type contains a
+        sequence or a large set.
+        """
+        match type_:
+            case SortType() | EnumType() | BoolType():
+                return self.size(type_)
+            case OptionType(of=of) if self.values(of):
+                return self.values(of) + 1
+            case RecordType() | MapType():
+                return math.prod(self.values(t) for _, t in self.parts(type_))
+            case SetType(of=of) if 0 < self.values(of) <= 16:
+                return 1 << self.values(of)
+            case _:
+                return 0
+
+    def rank(self, type_: Type, code: int) -> int:
+        """The rank of a code. Ranks have no gaps and are in the order of the codes."""
+        match type_:
+            case OptionType(of=of):
+                return 0 if code == 0 else 1 + self.rank(of, code - 1)
+            case RecordType() | MapType():
+                total = 0
+                for t, part in self._split(type_, code):
+                    total = total * self.values(t) + self.rank(t, part)
+                return total
+            case _:
+                return code
+
+    def unrank(self, type_: Type, rank: int) -> int:
+        """The code with a rank."""
+        match type_:
+            case OptionType(of=of):
+                return 0 if rank == 0 else 1 + self.unrank(of, rank - 1)
+            case RecordType() | MapType():
+                code = 0
+                for shift, t in reversed(self.parts(type_)):
+                    rank, part = divmod(rank, self.values(t))
+                    code |= self.unrank(t, part) << shift
+                return code
+            case _:
+                return rank
+
+    def field_shift(self, type_: RecordType, name: str) -> tuple[int, Type]:
+        """Lowest bit of a field within its record's code, and its type."""
+        return self.parts(type_)[[field for field, _ in type_.fields].index(name)]
+
+    def _split(self, type_: RecordType | MapType, code: int) -> list[tuple[Type, int]]:
+        """The type and the code of each part."""
+        return [(t, code >> shift & (1 << self.width(t)) - 1) for shift, t in self.parts(type_)]
+
+    # --- placing variables
+
+    def _place(self) -> None:
+        shared: list[Slot] = []
+        for slot in map(self._slot, self.protocol.ir.variables):
+            if slot.form == "tail":
+                if len(self.tagged) == WORD_BITS - 1:
+                    raise self._too_large(f"it has more than {WORD_BITS - 1} large sets")
+                # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
+                self.slots[slot.variable.name] = replace(slot, tag=len(self.tagged) + 1)
+            elif slot.width * slot.count > WORD_BITS:
+                self.slots[slot.variable.name] = replace(
+                    slot, word=self.fixed_words, per_word=WORD_BITS // slot.width
+                )
+                self.fixed_words += self.slots[slot.variable.name].words
+            else:
+                shared.append(slot)
+        self._share(shared)
+
+    def _share(self, shared: list[Slot]) -> None:
+        """Pack the variables that fit in one word each, widest first, into as few words as
+        possible.
+        """
+        used: list[int] = []
+        for slot in sorted(shared, key=lambda s: -s.width * s.count):
+            bits = slot.width * slot.count
+            index = next((i for i, u in enumerate(used) if u + bits <= WORD_BITS), len(used))
+            if index == len(used):
+                used.append(0)
+            self.slots[slot.variable.name] = replace(
+                slot, word=self.fixed_words + index, shift=used[index]
+            )
+            used[index] += bits
+        self.fixed_words += len(used)
+
+    def _slot(self, variable: Variable) -> Slot:
+        """The form and the size of a variable's slot, without its place."""
+        match variable.type:
+            case SetType(of=of) if not 0 < self.values(of) <= BITSET_LIMIT:
+                if self.width(of) > TAG_SHIFT:
+                    raise self._too_large(
+                        f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits"
+                    )
+                return Slot(variable, "tail")
+            case SetType(of=of) if self.values(of) > MASK_LIMIT:
+                return Slot(variable, "bits", width=1, count=self.values(of))
+        return Slot(
+            variable,
+            "fields",
+            width=max(1, self.width(variable.value_type)),
+            count=math.prod(map(self.size, variable.keys)),
+        )
+
+    @property
+    def tagged(self) -> list[Slot]:
+        """The slots whose members lie in the tail, by tag."""
+        return sorted((s for s in self.slots.values() if s.form == "tail"), key=lambda s: s.tag)
+
+    # --- values to codes and back
+
+    def encode(self, type_: Type, value: Any) -> int:
+        """The code of a CPython value."""
+        match type_:
+            case OptionType(of=of):
+                return 0 if value is None else 1 + self.encode(of, value)
+            case RecordType() | MapType():
+                held = (
+                    [getattr(value, name) for name, _ in type_.fields]
+                    if isinstance(type_, RecordType)
+                    else [entry for _, entry in value.items()]
+                )
+                return sum(
+                    self.encode(t, part) << shift
+                    for (shift, t), part in zip(self.parts(type_), held, strict=True)
+                )
+            case SetType(of=of):
+                return sum(1 << self.rank(of, self.encode(of, member)) for member in value)
+            case SeqType(index=index, of=of) | WindowType(index=index, of=of):
+                width, capacity = self.width(of), self.capacity(type_)
+                code = int(value.last)
+                if isinstance(type_, WindowType):
+                    code |= int(value.after) << self.width(index)
+                code <<= capacity * width
+                for position in value.indices():
+                    code |= self.encode(of, value[position]) << (capacity - int(position)) * width
+                return code
+            case _:
+                return int(sort_key(value))
+
+    def decode(self, type_: Type, code: int) -> Any:
+        """The CPython value of a code. States share most of their values, so each is made once."""
+        try:
+            return self._decoded[type_, code]
+        except KeyError:
+            return self._decoded.setdefault((type_, code), self._decode(type_, code))
+
+    def _decode(self, type_: Type, code: int) -> Any:
+        match type_:
+            case OptionType(of=of):
+                return None if code == 0 else self.decode(of, code - 1)
+            case RecordType(cls=cls):
+                return cls(*(self.decode(t, part) for t, part in self._split(type_, code)))
+            case MapType():
+                return self._map_of(type_, [part for _, part in self._split(type_, code)])
+            case SetType(of=of):
+                return frozenset(
+                    self.decode(of, self.unrank(of, r))
+                    for r in range(code.bit_length())
+                    if code >> r & 1
+                )
+            case SeqType() | WindowType():
+                return self._decode_sequence(type_, code)
+            case _:
+                return elements_of(type_, self.protocol.context.sizes)[code]
+
+    def _decode_sequence(self, type_: SeqType | WindowType, code: int) -> Any:
+        width, capacity, index_width = (
+            self.width(type_.of),
+            self.capacity(type_),
+            self.width(type_.index),
+        )
+        head = code >> capacity * width
+        last = head & (1 << index_width) - 1
+        after = head >> index_width
+        mask = (1 << width) - 1
+        entries = tuple(
+            self.decode(type_.of, code >> (capacity - i) * width & mask)
+            for i in range(after + 1, last + 1)
+        )
+        return (
+            Window(type_.index.cls, after, entries)
+            if isinstance(type_, WindowType)
+            else Seq(type_.index.cls, 0, entries)
+        )
+
+    def pack(self, state: State) -> list[int]:
+        """The row of a state."""
+        row = [0] * self.fixed_words
+        tail: list[int] = []
+        for name, value in state.items():
+            slot, codes = self.slots[name], dict[int, int]()
+            if slot.form == "tail":
+                tail += [slot.tag << TAG_SHIFT | self.encode(slot.member, m) for m in value]
+            elif slot.form == "bits":
+                codes = {self.rank(slot.member, self.encode(slot.member, m)): 1 for m in value}
+            else:
+                entries = [v for _, v in value.items()] if slot.variable.keys else [value]
+                codes = {
+                    i: self.encode(slot.variable.value_type, entry)
+                    for i, entry in enumerate(entries)
+                }
+            for i, code in codes.items():
+                word, shift = self.position(slot, i)
+                row[word] |= code << shift
+        return row + sorted(tail)
+
+    @staticmethod
+    def position(slot: Slot, entry: int) -> tuple[int, int]:
+        """Word and lowest bit of an entry, or of the bit for a member."""
+        if slot.per_word:
+            return slot.word + entry // slot.per_word, entry % slot.per_word * slot.width
+        return slot.word, slot.shift + entry * slot.width
+
+    def cover(self, names: AbstractSet[str]) -> dict[int, int]:
+        """The bits of the fixed words that hold some variables, as a mask for each word."""
+        masks: dict[int, int] = {}
+        for slot in (self.slots[name] for name in names):
+            if slot.per_word:
+                masks |= dict.fromkeys(
+                    range(slot.word, slot.word + slot.words), (1 << WORD_BITS) - 1
+                )
+            elif slot.form == "fields":
+                masks[slot.word] = (
+                    masks.get(slot.word, 0) | (1 << slot.width * slot.count) - 1 << slot.shift
+                )
+        return masks
+
+    def unpack_state(self, row: list[int]) -> State:
+        """The state of a row."""
+        # The protocol's class makes its states. Type checkers expect the abstract protocol here,
+        # because a mapping returns one.
+        return cast(
+            State,
+            type(self.protocol).state_of(
+                **{name: self._unpack(slot, row) for name, slot in self.slots.items()}
+            ),
+        )
+
+    def _unpack(self, slot: Slot, row: list[int]) -> Any:
+        if slot.form == "tail":
+            return frozenset(
+                self.decode(slot.member, w & (1 << TAG_SHIFT) - 1)
+                for w in row[self.fixed_words :]
+                if w >> TAG_SHIFT == slot.tag
+            )
+        type_, places = slot.variable.type, (self.position(slot, i) for i in range(slot.count))
+        codes = [row[word] >> shift & (1 << slot.width) - 1 for word, shift in places]
+        if slot.form == "bits":
+            return self.decode(type_, sum(bit << rank for rank, bit in enumerate(codes)))
+        return (
+            self._map_of(type_, codes)
+            if isinstance(type_, MapType)
+            else self.decode(type_, codes[0])
+        )
+
+    def _map_of(self, type_: MapType, codes: list[int]) -> Any:
+        """The map with entries of these codes."""
+        keys = itertools.product(
+            *(elements_of(key, self.protocol.context.sizes) for key in type_.keys)
+        )
+        return Map(
+            {
+                (k if len(k) > 1 else k[0]): self.decode(type_.value, c)
+                for k, c in zip(keys, codes, strict=True)
+            }
+        )

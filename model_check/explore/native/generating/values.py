@@ -1,0 +1,601 @@
+"""Translates IR expressions without binders to Python source over codes: values, records,
+sequences, state variables, sets.
+
+`value` returns the source of an expression. Before that, it writes the statements that the
+expression needs, such as checks that it has a value. They stand in the branches in which CPython
+would evaluate the expression.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from model_check.explore.contract import NotCompilable
+from model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
+from model_check.explore.native.compiling.runtime import TAG_SHIFT
+from model_check.explore.native.generating.emitter import Row, Writer, bits, identifier, switch
+from model_check.explore.native.generating.layout import WORD_BITS, Slot
+from model_check.explore.native.generating.rewrites import has_member
+from spec.language import ir
+from spec.language.errors import short_path
+from spec.language.types import (
+    BOOL,
+    IntType,
+    KeyType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
+
+
+class Values:
+    """Translates expressions without binders in one context: the rows of the states, and the names
+    of locals.
+    """
+
+    def __init__(self, writer: Writer, now: Row, after: Row | None = None) -> None:
+        self.writer, self.layout = writer, writer.layout
+        self.now, self.after = now, after
+        self.names: dict[str, str] = {}
+
+    # --- values
+
+    def value(self, e: ir.Expr) -> str:
+        """Source of an expression's value. Truth values are Python bools, all others are codes."""
+        method: Callable[[ir.Expr], str] = getattr(self, f"_{type(e).__name__}")
+        return method(e)
+
+    def atom(self, e: ir.Expr) -> str:
+        """A new name for the value (or a constant), so that it is evaluated only once."""
+        source = self.value(e)
+        return source if source.isidentifier() or source.isdigit() else self.writer.local(source)
+
+    def _named(self, e: ir.Expr) -> str:
+        """A new local with the code of a value.
+
+        It may be assigned to, and it keeps its value when the row changes.
+        """
+        return self.writer.local(self.code(e))
+
+    def code(self, e: ir.Expr) -> str:
+        """The value as an integer code."""
+        source = self.value(e)
+        return f"int({source})" if e.type == BOOL else source
+
+    def _pure(self, e: ir.Expr) -> tuple[str, list[str]]:
+        """Source of an expression, and the statements that it needs.
+
+        These are not yet written, and are indented one level deeper.
+        """
+        mark = len(self.writer.lines)
+        self.writer.depth += 1
+        source = self.value(e)
+        self.writer.depth -= 1
+        lines = self.writer.lines[mark:]
+        del self.writer.lines[mark:]
+        return source, lines
+
+    def _Const(self, e: ir.Const) -> str:
+        if e.value is None:
+            return "0"
+        if isinstance(e.type, IntType):
+            return f"({e.value})" if e.value < 0 else str(e.value)
+        return str(e.value) if e.type == BOOL else str(int(e.value))
+
+    def _Name(self, e: ir.Name) -> str:
+        return self.names[e.name]
+
+    def _InForce(self, e: ir.InForce) -> str:
+        return self.in_force(e.rule)
+
+    def in_force(self, rule: str) -> str:
+        """Source of the test that a rule has not been removed: a bit of the mask in the notes."""
+        number = [name for name, _ in self.layout.protocol.ir.rules].index(rule)
+        return f"(not {switch(REMOVED_RULES, number, rule in self.layout.protocol.without)})"
+
+    def _Some(self, e: ir.Some) -> str:
+        return f"(1 + {self.code(e.value)})"
+
+    def _Unwrap(self, e: ir.Unwrap) -> str:
+        if isinstance(e.option, ir.Some):
+            return self.value(e.option.value)
+        name = self._named(e.option)
+        self._undefined_if(f"{name} == 0", e.place, f"{name} = 1")
+        return f"({name} != 1)" if e.type == BOOL else f"({name} - 1)"
+
+    def _undefined_if(self, condition: str, place: ir.Place, instead: str) -> None:
+        """Note an expression without a value, and continue with a value that keeps the code within
+        bounds.
+        """
+        with self.writer.block(f"if {condition}:"):
+            noted = f"notes[{UNDEFINED}]"
+            self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.number(place)}")
+            self.writer.line(instead)
+
+    def _IsNone(self, e: ir.IsNone) -> str:
+        return f"({self.value(e.option)} == 0)"
+
+    def _Not(self, e: ir.Not) -> str:
+        return f"(not {self.value(e.operand)})"
+
+    def _Compare(self, e: ir.Compare) -> str:
+        if (test := ir.emptiness(e)) and self._is_wide(test.size.of):
+            filled = self.value(has_member(test.size.of, self.writer.fresh("_member")))
+            return f"(not {filled})" if test.if_empty else filled
+        if self._big_slot(e.left) or self._big_slot(e.right):
+            smaller, larger = e.ascending.left, e.ascending.right
+            if e.operator in ("<=", ">="):
+                return self._subset(smaller, larger)
+            return (
+                f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) "
+                f"{e.operator} True)"
+            )
+        left, right = self.value(e.left), self.value(e.right)
+        if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
+            return (
+                f"(({left}) & ~({right}) == 0)"
+                if e.operator == "<="
+                else f"(({right}) & ~({left}) == 0)"
+            )
+        return f"({left} {e.operator} {right})"
+
+    def _is_wide(self, members: ir.Expr) -> bool:
+        """Whether a set is computed, and too large for a word. Its members can only be visited."""
+        if not isinstance(members.type, SetType) or isinstance(members, ir.Read):
+            return False
+        # A search for one member ends early, but CPython would have computed the whole set.
+        is_total = not ir.may_lack_value(members) and not ir.may_leave_scope(members)
+        return is_total and not 0 < self.layout.values(members.type.of) <= WORD_BITS
+
+    def _subset(self, left: ir.Expr, right: ir.Expr) -> str:
+        """Whether a large set is a subset of another one."""
+        assert isinstance(left.type, SetType)
+        if isinstance(left, ir.SetExpr) and not left.elements:
+            return "True"
+        member = ir.Name(type=left.type.of, name=self.writer.fresh("_member"))
+        binder = ir.Binder(member.name, member.type, ir.SetDomain(left))
+        return self.value(
+            ir.Quantifier(
+                type=BOOL,
+                operator="all",
+                binders=(binder,),
+                body=ir.Member(type=BOOL, element=member, set=right),
+            )
+        )
+
+    def _Junction(self, e: ir.Junction) -> str:
+        found = self.value(e.operands[0])
+        for operand in e.operands[1:]:
+            source, lines = self._pure(operand)
+            if not lines:
+                found = f"({found} {e.operator} {source})"
+                continue
+            name = self.writer.local(found, "b")
+            self.writer.line(f"if {name}:" if e.operator == "and" else f"if not {name}:")
+            self.writer.lines += lines
+            self.writer.line(f"    {name} = {source}")
+            found = name
+        return found
+
+    def _Conditional(self, e: ir.Conditional) -> str:
+        condition = self.value(e.condition)
+        then, then_lines = self._pure(e.then)
+        otherwise, otherwise_lines = self._pure(e.otherwise)
+        if not then_lines and not otherwise_lines:
+            return f"({then} if {condition} else {otherwise})"
+        name = self.writer.fresh()
+        self.writer.line(f"if {condition}:")
+        self.writer.lines += [*then_lines, "    " * (self.writer.depth + 1) + f"{name} = {then}"]
+        self.writer.line("else:")
+        self.writer.lines += [
+            *otherwise_lines,
+            "    " * (self.writer.depth + 1) + f"{name} = {otherwise}",
+        ]
+        return name
+
+    def _LetIn(self, e: ir.LetIn) -> str:
+        self.let(e.name, e.value)
+        return self.value(e.body)
+
+    def let(self, name: str, value: ir.Expr) -> None:
+        """Evaluate a value into a local."""
+        self.names[name] = self.writer.local(self.value(value), f"{name}_")
+
+    # --- records and sequences
+
+    def _RecordExpr(self, e: ir.RecordExpr) -> str:
+        assert isinstance(e.type, RecordType)
+        parts = zip(e.fields, self.layout.parts(e.type), strict=True)
+        return (
+            "("
+            + " | ".join(
+                f"({self.code(part)} << {shift})" if shift else self.code(part)
+                for part, (shift, _) in parts
+            )
+            + ")"
+        )
+
+    def _Entry(self, e: ir.Entry) -> str:
+        assert isinstance(e.map.type, MapType)
+        source, index, width = (
+            self.atom(e.map),
+            self.index([self.value(k) for k in e.keys], e.map.type.keys),
+            self.layout.width(e.type),
+        )
+        found = bits(
+            source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width
+        )
+        return f"({found} != 0)" if e.type == BOOL else found
+
+    def _Field(self, e: ir.Field) -> str:
+        assert isinstance(e.record.type, RecordType)
+        shift, type_ = self.layout.field_shift(e.record.type, e.name)
+        source = bits(self.value(e.record), shift, self.layout.width(type_))
+        return f"({source} != 0)" if type_ == BOOL else source
+
+    def _sequence(self, type_: Type) -> tuple[int, int, int]:
+        """Longest length, bits of an entry, bits of a position."""
+        assert isinstance(type_, (SeqType, WindowType))
+        return (
+            self.layout.capacity(type_),
+            self.layout.width(type_.of),
+            self.layout.width(type_.index),
+        )
+
+    def _EmptySeq(self, e: ir.Expr) -> str:
+        return "0"
+
+    def last(self, source: str, type_: Type) -> str:
+        """The last position of a sequence's or window's code."""
+        capacity, width, index = self._sequence(type_)
+        return bits(source, capacity * width, index)
+
+    def first_before(self, source: str, type_: Type) -> str:
+        """The position before the first entry."""
+        capacity, width, index = self._sequence(type_)
+        return "0" if isinstance(type_, SeqType) else bits(source, capacity * width + index, index)
+
+    def _Bound(self, e: ir.Bound) -> str:
+        source = self.value(e.sequence)
+        return (
+            self.last(source, e.sequence.type)
+            if e.which == "last"
+            else self.first_before(source, e.sequence.type)
+        )
+
+    def _At(self, e: ir.At) -> str:
+        capacity, width, _ = self._sequence(e.sequence.type)
+        sequence, position = self.atom(e.sequence), self._named(e.position)
+        outside = (
+            f"{position} <= {self.first_before(sequence, e.sequence.type)} or {position} > "
+            f"{self.last(sequence, e.sequence.type)}"
+        )
+        self._undefined_if(outside, e.place, f"{position} = 1")
+        source = bits(sequence, f"(({capacity} - {position}) * {width})", width)
+        return f"({source} != 0)" if e.type == BOOL else source
+
+    def _Append(self, e: ir.Append) -> str:
+        capacity, width, _ = self._sequence(e.type)
+        sequence, entry = self.atom(e.sequence), self.code(e.entry)
+        last = self.writer.local(self.last(sequence, e.type))
+        self.leave_if(f"{last} >= {capacity}")
+        return (
+            f"({sequence} + {1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) "
+            f"* {width})))"
+        )
+
+    def leave_if(self, condition: str) -> None:
+        """End the action if it leaves the scope: then it is not enabled."""
+        with self.writer.block(f"if {condition}:"):
+            self.writer.leave()
+
+    def _entries(self, above: str, through: str, capacity: int, width: int) -> str:
+        """Mask of the entries at positions above+1..through."""
+        return (
+            f"((1 << ({capacity} - {above}) * {width}) - (1 << ({capacity} - {through}) * {width}))"
+        )
+
+    def _Slice(self, e: ir.Slice) -> str:
+        capacity, width, index = self._sequence(e.type)
+        sequence, after, last = self.atom(e.sequence), self._named(e.after), self._named(e.last)
+        self._undefined_if(
+            f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}",
+            e.place,
+            f"{after} = {last} = 0",
+        )
+        head = f"(({after} << {index} | {last}) << {capacity * width})"
+        return f"({head} | ({sequence} & {self._entries(after, last, capacity, width)}))"
+
+    def _Splice(self, e: ir.Splice) -> str:
+        capacity, width, _ = self._sequence(e.type)
+        sequence, at, window = self.atom(e.sequence), self._named(e.at), self.atom(e.window)
+        last = self.writer.local(self.last(window, e.window.type))
+        outside = (
+            f"{at} <= {self.first_before(window, e.window.type)} or {at} > {last} or {at} > "
+            f"{self.last(sequence, e.type)} + 1"
+        )
+        self._undefined_if(outside, e.place, f"{at} = {last} = 1")
+        return self._joined(sequence, f"({at} - 1)", window, last, capacity, width)
+
+    def _joined(
+        self, sequence: str, keep: str, window: str, last: str, capacity: int, width: int
+    ) -> str:
+        """Entries 1..keep of a sequence, then the window's entries up to last."""
+        kept = f"({sequence} & {self._entries('0', keep, capacity, width)})"
+        return (
+            f"(({last} << {capacity * width}) | {kept} | ({window} & "
+            f"{self._entries(keep, last, capacity, width)}))"
+        )
+
+    def _Extend(self, e: ir.Extend) -> str:
+        capacity, width, _ = self._sequence(e.type)
+        sequence, window = self.atom(e.sequence), self.atom(e.window)
+        keep = self.writer.local(self.last(sequence, e.type))
+        last = self.writer.local(f"max({keep}, {self.last(window, e.window.type)})")
+        self._undefined_if(
+            f"{self.first_before(window, e.window.type)} > {keep}", e.place, f"{last} = {keep}"
+        )
+        return self._joined(sequence, keep, window, last, capacity, width)
+
+    def _Part(self, e: ir.Part) -> str:
+        capacity, width, _ = self._sequence(e.type)
+        sequence, first, last = self.atom(e.sequence), self._named(e.first), self._named(e.last)
+        outside = f"{first} == 0 or {first} > {last} + 1 or {last} > {self.last(sequence, e.type)}"
+        self._undefined_if(outside, e.place, f"{first}, {last} = 1, 0")
+        entries = f"({sequence} & {self._entries(f'({first} - 1)', last, capacity, width)})"
+        return (
+            f"((({last} - {first} + 1) << {capacity * width}) | ({entries} << ({first} - 1) "
+            f"* {width}))"
+        )
+
+    def _Concat(self, e: ir.Concat) -> str:
+        capacity, width, _ = self._sequence(e.type)
+        left, right = self.atom(e.left), self.atom(e.right)
+        length = self.writer.local(self.last(left, e.type))
+        self.leave_if(f"{length} + {self.last(right, e.type)} > {capacity}")
+        # The lengths stand above the entries, so they add up.
+        entries = f"({right} & {(1 << capacity * width) - 1})"
+        return (
+            f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> "
+            f"{length} * {width}))"
+        )
+
+    def _Neighbour(self, e: ir.Neighbour) -> str:
+        name = self._named(e.of)
+        if e.by == 1:
+            self.leave_if(f"{name} >= {self.layout.size(e.type) - 1}")
+            return f"({name} + 1)"
+        self._undefined_if(f"{name} == 0", e.place, f"{name} = 1")
+        return f"({name} - 1)"
+
+    def _Shift(self, e: ir.Shift) -> str:
+        name = self.writer.local(f"{self.value(e.of)} {e.operator} {self.value(e.by)}")
+        if ir.may_pass_end(e, "+"):
+            self.leave_if(f"{name} >= {self.layout.size(e.type)}")
+        if ir.may_pass_end(e, "-"):
+            self._undefined_if(f"{name} < 0", e.place, f"{name} = 0")
+        return name
+
+    def _Ordinal(self, e: ir.Ordinal) -> str:
+        return self.value(e.of)
+
+    def _Arithmetic(self, e: ir.Arithmetic) -> str:
+        return f"({self.value(e.left)} {e.operator} {self.value(e.right)})"
+
+    def _Constant(self, e: ir.Constant) -> str:
+        return str(self.layout.protocol.context.constants[e.name])
+
+    def _SortSize(self, e: ir.SortSize) -> str:
+        return str(self.layout.size(e.of))
+
+    def _Size(self, e: ir.Size) -> str:
+        if not isinstance(e.of.type, SetType):
+            source = self.atom(e.of)
+            return f"({self.last(source, e.of.type)} - {self.first_before(source, e.of.type)})"
+        match e.of:
+            case ir.SetComprehension(
+                element=ir.Name(name=name), binders=(ir.Binder(domain=ir.SetDomain()) as binder,)
+            ) if name == binder.name:
+                # Count the members that pass, because their set may be too large for a word.
+                return self.value(
+                    ir.Total(type=e.type, binders=(binder,), body=ir.Const(type=e.type, value=1))
+                )
+        big = self._big_slot(e.of)
+        if big is None:
+            return f"count_bits({self.value(e.of)})"
+        slot, row = big
+        if slot.form == "tail":
+            return (
+                f"tail_count({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
+                f"{slot.tag})"
+            )
+        return (
+            "("
+            + " + ".join(
+                f"count_bits({row.array}[{row.offset} + {slot.word + i}])"
+                for i in range(slot.words)
+            )
+            + ")"
+        )
+
+    def _Extremum(self, e: ir.Extremum) -> str:
+        return f"{e.operator}({self.value(e.left)}, {self.value(e.right)})"
+
+    # --- state variables
+
+    def _Read(self, e: ir.Read) -> str:
+        slot, row = self.layout.slots[e.variable], self.row(e)
+        if slot.form != "fields":
+            raise NotCompilable(
+                f"{short_path(str(e.place))}: `{e.variable}` has too many possible members for the "
+                "native engine to use it as a value"
+            )
+        if slot.variable.keys and not e.keys:
+            return self._whole_map(row, slot)
+        source = self.entry(row, slot, [self.value(k) for k in e.keys])
+        return f"({source} != 0)" if e.type == BOOL else source
+
+    def _whole_map(self, row: Row, slot: Slot) -> str:
+        """The code of a map variable as one value.
+
+        Raises NotCompilable if it does not fit in a word.
+        """
+        assert isinstance(slot.variable.type, MapType)
+        self.layout.width(slot.variable.type)
+        entries = []
+        for number, (target, _) in enumerate(self.layout.parts(slot.variable.type)):
+            word, shift = self.layout.position(slot, number)
+            entry = bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
+            entries.append(f"({entry} << {target})")
+        return f"({' | '.join(entries)})"
+
+    def row(self, e: ir.Read) -> Row:
+        """The row that a read refers to."""
+        if e.primed:
+            assert self.after is not None
+            return self.after
+        return self.now
+
+    def entry(self, row: Row, slot: Slot, keys: list[str]) -> str:
+        """Source of the code in an entry of a map variable, or in a plain variable."""
+        word, shift = self.place_of(keys, slot)
+        return bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
+
+    def place_of(self, keys: list[str], slot: Slot) -> tuple[str, str | int]:
+        """Source of the word and the lowest bit of an entry of a map variable (or of a
+        plain one).
+        """
+        index = self.index(keys, slot.variable.keys)
+        if not slot.per_word:
+            return str(
+                slot.word
+            ), slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
+        name = self.writer.local(index)
+        return (
+            f"{slot.word} + {name} // {slot.per_word}",
+            f"({name} % {slot.per_word} * {slot.width})",
+        )
+
+    def index(self, keys: list[str], types: tuple[KeyType, ...]) -> str:
+        """Source of the number of a map's entry, counted from 0."""
+        index = "0"
+        for key, type_ in zip(keys, types, strict=True):
+            index = key if index == "0" else f"({index} * {self.layout.size(type_)} + {key})"
+        return index
+
+    # --- sets
+
+    def _big_slot(self, e: ir.Expr) -> tuple[Slot, Row] | None:
+        """The slot and the row of a set variable that needs more than one word; None for other
+        expressions.
+        """
+        if (
+            isinstance(e, ir.Read)
+            and not e.keys
+            and self.layout.slots[e.variable].form in ("bits", "tail")
+        ):
+            return self.layout.slots[e.variable], self.row(e)
+        return None
+
+    def rank(self, type_: Type, code: str) -> str:
+        """Source of the rank of a code."""
+        match type_:
+            case OptionType(of=of):
+                if self.layout.values(of) == self.layout.greatest(of) + 1:
+                    return code
+                return f"(0 if {code} == 0 else 1 + {self.rank(of, f'({code} - 1)')})"
+            case RecordType() | MapType():
+                found = "0"
+                for shift, t in self.layout.parts(type_):
+                    found = (
+                        f"({found} * {self.layout.values(t)} + "
+                        f"{self.rank(t, bits(code, shift, self.layout.width(t)))})"
+                    )
+                return found
+            case _:
+                return code
+
+    def unrank(self, type_: Type, rank: str) -> str:
+        """Source of the code with a rank."""
+        if not isinstance(type_, (OptionType, RecordType, MapType)) or self.layout.greatest(
+            type_
+        ) + 1 == self.layout.values(type_):
+            return rank
+        table = self.writer.table(
+            f"CODES_{identifier(type_)}",
+            [self.layout.unrank(type_, r) for r in range(self.layout.values(type_))],
+        )
+        return f"{table}[{rank}]"
+
+    def _Member(self, e: ir.Member) -> str:
+        return self.contains(e.set, self._named(e.element))
+
+    def contains(self, members: ir.Expr, element: str) -> str:
+        """Source of the test whether a set has the element with this code."""
+        assert isinstance(members.type, SetType)
+        if isinstance(members, ir.SetExpr) and not members.elements:
+            return "False"
+        if isinstance(members, ir.SetOperation) and self._over_big(members):
+            junction = {"|": "or", "&": "and", "-": "and not"}[members.operator]
+            return (
+                f"({self.contains(members.left, element)} {junction} "
+                f"{self.contains(members.right, element)})"
+            )
+        big = self._big_slot(members)
+        if big is None:
+            return f"(({self.value(members)} >> {self.rank(members.type.of, element)}) & 1 != 0)"
+        slot, row = big
+        if slot.form == "tail":
+            return (
+                f"tail_has({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
+                f"{self.tagged(slot, element)})"
+            )
+        rank = self.writer.local(self.rank(slot.member, element))
+        return (
+            f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % "
+            f"{WORD_BITS})) & 1 != 0)"
+        )
+
+    def _over_big(self, e: ir.SetOperation) -> bool:
+        return any(
+            self._big_slot(x) is not None or (isinstance(x, ir.SetOperation) and self._over_big(x))
+            for x in (e.left, e.right)
+        )
+
+    @staticmethod
+    def tagged(slot: Slot, code: str) -> str:
+        """The word of the tail for a member's code."""
+        return f"({slot.tag << TAG_SHIFT} | {code})"
+
+    def _SetExpr(self, e: ir.SetExpr) -> str:
+        assert isinstance(e.type, SetType)
+        if not e.elements:
+            return "0"
+        self.layout.width(e.type)
+        masks = [f"(1 << {self.rank(e.type.of, self._named(x))})" for x in e.elements]
+        return "(" + " | ".join(masks) + ")"
+
+    def _SetOperation(self, e: ir.SetOperation) -> str:
+        left, right = self.value(e.left), self.value(e.right)
+        return f"({left} & ~{right})" if e.operator == "-" else f"({left} {e.operator} {right})"
+
+    def _IsQuorum(self, e: ir.IsQuorum) -> str:
+        masks = self.quorum_masks(e.sort)
+        wins = [int(any(q & ~m == 0 for q in masks)) for m in range(1 << self.layout.size(e.sort))]
+        return f"({self.writer.table(f'WINS_{e.sort.name}', wins)}[{self.value(e.members)}] != 0)"
+
+    def _IsMajority(self, e: ir.IsMajority) -> str:
+        members, of = self.atom(e.members), self.atom(e.of)
+        return f"(2 * count_bits({members} & {of}) > count_bits({of}))"
+
+    def quorum_masks(self, sort: SortType) -> list[int]:
+        """The minimal quorums of a sort as masks."""
+        size = self.layout.size(sort)
+        return [
+            sum(1 << i for i in q) for q in self.layout.protocol.context.quorums[sort.cls](size)
+        ]

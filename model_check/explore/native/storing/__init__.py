@@ -1,0 +1,6 @@
+"""Keeps the states of a search, in memory and on disk.
+
+- `table.py`, `visited.py`: the fingerprints of visited states.
+- `chunks.py`: the rows of a level, and the links between states.
+- `saved.py`, `upgrade.py`: the folder of a saved search, and folders of earlier formats.
+"""

@@ -1,0 +1,125 @@
+"""The table of fingerprints, in pages straight from the system."""
+
+from __future__ import annotations
+
+import mmap
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+import numpy as np
+import numpy.typing as npt
+
+Words = npt.NDArray[np.int64]
+Prints = npt.NDArray[np.unsignedinteger[Any]]
+
+FIRST_SHARD = 1 << 14
+SMALL_TABLE = 1 << 22
+PIECE = 1 << 20
+"""The number of places that move into a larger table before their memory goes back to
+the system.
+"""
+
+
+class Places:
+    """The places of a table: pages straight from the system, which can go back to it piece by
+    piece.
+    """
+
+    def __init__(self, count: int, wide: bool = False) -> None:
+        self.width = 12 if wide else 8
+        self.pages = _pages(self.width * count)
+        self.prints: Prints = np.frombuffer(self.pages, np.uint32 if wide else np.uint64)
+
+    def release(self, low: int, high: int) -> None:
+        """Give the whole pages among the places low..high-1 back to the system.
+
+        Their fingerprints are lost.
+        """
+        if sys.platform != "win32":
+            start, end = (
+                -(-self.width * low // mmap.PAGESIZE) * mmap.PAGESIZE,
+                self.width * high // mmap.PAGESIZE * mmap.PAGESIZE,
+            )
+            if start < end:
+                self.pages.madvise(mmap.MADV_DONTNEED, start, end - start)
+
+
+class Table:
+    """The visited set: fingerprints in shards, one for each worker.
+
+    With the links of a trace, a state takes at most 16 bytes.
+    """
+
+    def __init__(self, shards: int, code: Any, wide: bool = False) -> None:
+        self.code, self.wide = code, wide
+        self.shards, self.shard_size, self.count = shards, FIRST_SHARD, 0
+        self.places = Places(self.shard_size * shards, wide)
+
+    @property
+    def prints(self) -> Prints:
+        """The fingerprints of all shards, with 0 in empty places."""
+        return self.places.prints
+
+    def room_for(
+        self, more: int, run: Callable[[Callable[[int], None]], None] | None = None
+    ) -> None:
+        """Grow all shards together until `more` fingerprints certainly fit.
+
+        `run` moves the shards side by side.
+        """
+        old_size, size = self.shard_size, self._size_for(more)
+        if size == old_size:
+            return
+        old, self.places, self.shard_size = self.places, Places(size * self.shards, self.wide), size
+
+        def move(shard: int) -> None:
+            for low in range(shard * old_size, (shard + 1) * old_size, PIECE):
+                high = min(low + PIECE, (shard + 1) * old_size)
+                self.code.move_prints(old.prints, low, high, self.prints, shard, size)
+                old.release(low, high)
+
+        if run:
+            run(move)
+        else:
+            for shard in range(self.shards):
+                move(shard)
+
+    def growth_for(self, more: int) -> int:
+        """The bytes that `room_for` adds.
+
+        The old places go back to the system while the new ones fill.
+        """
+        return self.places.width * self.shards * (self._size_for(more) - self.shard_size)
+
+    def _size_for(self, more: int) -> int:
+        """The size of a shard at which `more` fingerprints certainly fit."""
+        size = self.shard_size
+        while self.count + more > self._limit(size):
+            size = size * 2 if size * self.shards < SMALL_TABLE else int(size * 1.25)
+        return size
+
+    @property
+    def limit(self) -> int:
+        """The greatest number of fingerprints at the present size."""
+        return int(self._limit(self.shard_size))
+
+    def _limit(self, shard_size: int) -> float:
+        """The greatest number of fingerprints at a size.
+
+        A small table is at most half full, for speed; a large one as full as probing allows.
+        """
+        total = shard_size * self.shards
+        return total * (0.5 if total <= SMALL_TABLE else 0.84)
+
+
+def _pages(size: int) -> mmap.mmap:
+    """Empty memory. Large pages make the search faster, because it looks at places in no order."""
+    if sys.platform == "win32":
+        return mmap.mmap(-1, size)
+    pages = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+    if sys.platform == "linux":
+        with suppress(OSError):  # a kernel without large pages
+            pages.madvise(mmap.MADV_HUGEPAGE)
+    return pages
