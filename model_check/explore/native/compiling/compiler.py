@@ -5,8 +5,8 @@ compiles it with two cheap passes: this takes a tenth of the time, and the code 
 long. Small searches end there. A function that has run for a while is optimized.
 
 The cache keeps optimized functions by their intermediate code. So after an edit of an invariant,
-only the loop that checks states is new. It also keeps the latest code of each function by the
-program's text. So an unchanged program is not lowered again.
+only the loop that checks states is new. It also keeps the latest code of each function by its
+sources (`identity.py`). So an unchanged program is not lowered again.
 
 `IONIAN_PROGRAM=optimized` optimizes at once, for tests and benchmarks. `IONIAN_PROGRAM=python`
 compiles nothing, for a debugger.
@@ -23,8 +23,7 @@ import math
 import os
 import threading
 import time
-import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import CodeType
@@ -36,6 +35,7 @@ from llvmlite import binding as llvm
 
 from model_check.behaviour.progress import doing
 from model_check.explore import cache
+from model_check.explore.native.compiling.identity import identity
 from model_check.explore.native.compiling.lowering import ENTRY, Signature, lower
 
 _RESULTS: dict[tuple[str, ...], Any] = {
@@ -137,18 +137,19 @@ class _Version:
 
     def __init__(self, function: Callable[..., Any], signature: Signature) -> None:
         self._function, self._signature = function, signature
-        self._source = _source_of(function, signature)
+        self._identity = f"{_toolchain()}\n{identity(function)}\n{signature}"
+        self._results: Sequence[str] = ()
+        self._engines: list[object] = []
+        """They own the code, which another worker may still run after `optimize`."""
         at_once = os.environ.get("IONIAN_PROGRAM") == "optimized"
-        head, _, code = cache.read(self._source).partition(b"\n")
-        self._results, self.patience = json.loads(head) if code else ((), 0.0)
-        if code and (self.patience == math.inf or not at_once):
-            self._load(code)
-        elif code := cache.read(self._description):
-            self._keep(code, math.inf)
-        elif at_once:
+        head, _, code = cache.read(self._identity).partition(b"\n")
+        self._results, lines = json.loads(head) if code else ((), 0)
+        if code and not (lines and at_once):
+            self._load(code, lines)
+        elif at_once or cache.read(self._description):
             self.optimize()
         else:
-            self._keep(_machine_code(self._text, 0), PATIENCE * self._text.count("\n"))
+            self._keep(_machine_code(self._text, 0), self._text.count("\n"))
 
     @functools.cached_property
     def _text(self) -> str:
@@ -157,21 +158,23 @@ class _Version:
 
     @property
     def _description(self) -> str:
-        return "\n".join((llvmlite.__version__, *_processor(), self._text))
+        return f"{_toolchain()}\n{self._text}"
 
     def optimize(self) -> None:
         """Replace the code with optimized code, and keep that in the cache."""
-        with doing("compiling faster code, the first time only"):
-            code = _machine_code(self._text, 2)
-        cache.write(self._description, code)
-        self._keep(code, math.inf)
+        code = cache.read(self._description)
+        if not code:
+            with doing("compiling faster code, the first time only"):
+                code = _machine_code(self._text, 2)
+            cache.write(self._description, code)
+        self._keep(code, 0)
 
-    def _keep(self, code: bytes, patience: float) -> None:
-        cache.write(self._source, json.dumps([self._results, patience]).encode() + b"\n" + code)
-        self._load(code)
-        self.patience = patience
+    def _keep(self, code: bytes, lines: int) -> None:
+        cache.write(self._identity, json.dumps([self._results, lines]).encode() + b"\n" + code)
+        self._load(code, lines)
 
-    def _load(self, code: bytes) -> None:
+    def _load(self, code: bytes, lines: int) -> None:
+        """Use some code, of which so many instructions are still to be optimized."""
         engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))
         engine.finalize_object()
@@ -180,44 +183,17 @@ class _Version:
             for _, array in self._signature
             for word in ([ctypes.c_void_p, ctypes.c_int64] if array else [ctypes.c_int64])
         ]
-        call: Any = ctypes.CFUNCTYPE(_RESULTS[tuple(self._results)], *parameters)(
-            engine.get_function_address(ENTRY)
-        )
-        call.engine = (
-            engine  # it owns the code, which another worker may still run after `optimize`
-        )
-        self.call = call
-
-
-def _source_of(function: Callable[..., Any], signature: Signature) -> str:
-    """All that a function's code depends on.
-
-    The name of a program's file has a digest of its text.
-    """
-    numbers = sorted(
-        (name, value) for name, value in function.__globals__.items() if isinstance(value, int)
-    )
-    return repr(
-        (
-            llvmlite.__version__,
-            _processor(),
-            _engine_text(),
-            function.__code__.co_filename,
-            function.__name__,
-            signature,
-            numbers,
-        )
-    )
+        self._engines.append(engine)
+        self.address: int = engine.get_function_address(ENTRY)
+        self.call = ctypes.CFUNCTYPE(_RESULTS[tuple(self._results)], *parameters)(self.address)
+        self.patience = PATIENCE * lines if lines else math.inf
 
 
 @functools.cache
-def _engine_text() -> list[int]:
-    """Checksums of the compiler, and of the modules that programs import."""
-    here = Path(__file__).parent
-    return [
-        zlib.crc32(file.read_bytes())
-        for file in sorted([*here.rglob("*.py"), here.parent / "liveness" / "cycles.py"])
-    ]
+def _toolchain() -> str:
+    """All that machine code depends on, beside its intermediate code."""
+    own = hashlib.sha256(Path(__file__).read_bytes()).hexdigest()
+    return "\n".join((llvmlite.__version__, *_processor(), own))
 
 
 @functools.lru_cache(maxsize=4)

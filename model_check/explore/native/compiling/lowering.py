@@ -7,7 +7,7 @@ A compiled function may use:
 - arrays: NumPy's, of integers or truth values: `a[i]` with 0 <= i < `a.size` (not checked);
   `np.empty` and `np.zeros` of a constant size.
 - names: Locals keep the type of their first value. Numbers and arrays of the module are constants;
-  such an array may have rows.
+  such an array may have rows. So are those of its classes, such as `Box.DEPTH`.
 - statements: assignments, `if`, `while`, `for` over a `range`, `break`, `continue`, `return`.
 - calls: `min`, `max`, `int`, `np.int64`, `np.uint64`, and other such functions without recursion,
   which may return several numbers.
@@ -88,13 +88,15 @@ def lower(function: Callable[..., Any], signature: Signature) -> tuple[str, tupl
     return "\n".join(module.lines), results
 
 
-@functools.lru_cache(maxsize=8)
-def _definitions(file: str) -> dict[str, ast.FunctionDef]:
-    return {
-        node.name: node
-        for node in ast.parse("".join(linecache.getlines(file))).body
-        if isinstance(node, ast.FunctionDef)
-    }
+@functools.lru_cache(maxsize=64)
+def text_of(file: str) -> str:
+    """The text from which the functions of a file are lowered."""
+    return "".join(linecache.getlines(file))
+
+
+@functools.lru_cache(maxsize=16)
+def _definitions(text: str) -> dict[str, ast.FunctionDef]:
+    return {node.name: node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef)}
 
 
 def _result_type(count: int) -> str:
@@ -140,7 +142,7 @@ class _Instructions:
     """
 
     def __init__(self, function: Callable[..., Any]) -> None:
-        self.tree = _definitions(function.__code__.co_filename)[function.__name__]
+        self.tree = _definitions(text_of(function.__code__.co_filename))[function.__name__]
         self.at: ast.stmt = self.tree
         self.slots: list[str] = []
         self.lines: list[str] = []
@@ -334,6 +336,8 @@ class _Expressions(_Instructions):
                 return self._conditional(e)
             case ast.Attribute(value=array, attr="size"):
                 return Value(self.value(array).size or self.refuse("a number has no size"))
+            case ast.Attribute(value=ast.Name(id=name) as holder) if name not in self.locals:
+                return self._constant(getattr(self.known(holder), e.attr))
             case ast.Call() if len(results := self.values(e)) == 1:
                 return results[0]
         self.refuse(f"`{ast.unparse(e)}` is not a number or an array")

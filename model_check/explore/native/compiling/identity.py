@@ -1,0 +1,68 @@
+"""Describes all that a function's intermediate code depends on, far sooner than it is lowered.
+
+The description follows the live objects, as `lowering.py` does. So it changes with any file that
+holds a called function, and also when a function or a constant is replaced in memory.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+from collections.abc import Callable, Iterator
+from types import FunctionType, ModuleType
+
+import numpy as np
+
+from model_check.explore.native.compiling import lowering
+
+
+def identity(function: Callable[..., object]) -> str:
+    """A digest of a function, of all that it names, and of the translator."""
+    parts = [*_translator(), *_described(function, (), {})]
+    return hashlib.sha256("\n".join(parts).encode()).hexdigest()
+
+
+def _described(value: object, names: tuple[str, ...], seen: dict[int, int]) -> Iterator[str]:
+    """A value of the module, for a function that uses these names of globals and attributes."""
+    if isinstance(value, np.ndarray):
+        yield f"{value.dtype} {value.shape} {hashlib.sha256(value.tobytes()).hexdigest()}"
+    elif id(value) in seen:
+        yield f"function {seen[id(value)]}"
+    elif isinstance(value, FunctionType):
+        seen[id(value)] = len(seen)
+        yield _text_of(value)
+        used = value.__code__.co_names
+        for name in filter(value.__globals__.__contains__, used):
+            yield name
+            yield from _described(value.__globals__[name], used, seen)
+    elif isinstance(value, type | ModuleType):
+        yield value.__name__
+        for name in () if value is np else names:
+            if hasattr(value, name):
+                others = tuple(other for other in names if other != name)
+                yield name
+                yield from _described(getattr(value, name), others, seen)
+    else:
+        yield f"{type(value).__name__} {value!r}"
+
+
+def _translator() -> Iterator[str]:
+    """The functions, methods and constants of `lowering.py`."""
+    own = [c for c in vars(lowering).values() if isinstance(c, type)]
+    for holder in (lowering, *(c for c in own if c.__module__ == lowering.__name__)):
+        for name, value in vars(holder).items():
+            if isinstance(value, FunctionType):
+                yield f"{name} {_text_of(value)}"
+            elif name.isupper():
+                yield f"{name} {value!r}"
+
+
+def _text_of(function: FunctionType) -> str:
+    code = function.__code__
+    file = _digest(lowering.text_of(code.co_filename))
+    return f"{file} {function.__name__} {code.co_firstlineno}"
+
+
+@functools.lru_cache(maxsize=64)
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()
