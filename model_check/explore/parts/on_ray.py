@@ -16,9 +16,9 @@ from model_check.behaviour.progress import doing
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.behaviour.trace import Origin
 from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome, Stopped
+from model_check.explore.contract import Options, Outcome, Stopped, WorkerLost
 from model_check.explore.parts.part import Part
-from model_check.explore.parts.search import PATIENCE, PartsSearch, WorkerLost
+from model_check.explore.parts.search import PATIENCE, PartsSearch
 from spec.language import IonianError, Protocol
 
 os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")

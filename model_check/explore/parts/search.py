@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 
 from model_check.behaviour.wording import in_bytes
-from model_check.explore.contract import Options, Save, Stopped, end_after
+from model_check.explore.contract import Options, Save, Stopped, WorkerLost, end_after
 from model_check.explore.native.searching.on_disk import Resumable
 from model_check.explore.parts.part import Share, Turn, dealt, versions
 from spec.language import Protocol
@@ -45,10 +45,6 @@ class Fleet(typing.Protocol):
 
     def close(self) -> None:
         """Stop all workers that are left."""
-
-
-class WorkerLost(Exception):
-    """A worker or its machine is gone, or does not answer."""
 
 
 class PartsSearch(Resumable):

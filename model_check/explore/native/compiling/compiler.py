@@ -38,6 +38,8 @@ from model_check.explore import cache
 from model_check.explore.native.compiling.identity import identity
 from model_check.explore.native.compiling.lowering import ENTRY, Signature, lower
 
+Types = tuple[tuple[Any, bool], ...]
+"""For each argument: its NumPy type, and whether it is an array."""
 _RESULTS: dict[tuple[str, ...], Any] = {
     (): None,
     ("int64",): ctypes.c_int64,
@@ -62,12 +64,7 @@ class Compiled:
     def __getattr__(self, name: str) -> Any:
         if name not in self._names:
             raise AttributeError(name)
-        return vars(self).setdefault(
-            name,
-            self._names[name]
-            if os.environ.get("IONIAN_PROGRAM") == "python"
-            else Entry(self._names[name]),
-        )
+        return vars(self).setdefault(name, compiled(self._names[name]))
 
     @property
     def compile_seconds(self) -> float:
@@ -75,6 +72,22 @@ class Compiled:
         return sum(
             entry.compile_seconds for entry in list(vars(self).values()) if isinstance(entry, Entry)
         )
+
+
+def compiled(function: Callable[..., Any]) -> Callable[..., Any]:
+    """A function as machine code, unless a debugger wants it as it is."""
+    return function if os.environ.get("IONIAN_PROGRAM") == "python" else Entry(function)
+
+
+def address_of(function: Callable[..., Any], types: Types, seconds: float) -> int:
+    """What `runtime.call_at` needs to call a result of `compiled`, while that result lives.
+
+    The function has run for `seconds` since the last question, and may be optimized now.
+    """
+    if not isinstance(function, Entry):
+        return id(function)
+    function._version(types).patience -= seconds
+    return function._version(types).address
 
 
 class Entry:
@@ -109,7 +122,7 @@ class Entry:
         version.patience -= time.thread_time() - began
         return result
 
-    def _version(self, types: tuple[tuple[Any, bool], ...]) -> _Version:
+    def _version(self, types: Types) -> _Version:
         with _ONE_AT_A_TIME:
             if types not in self._versions or self._versions[types].patience <= 0:
                 # Ctrl-C reaches only the main thread. Between two calls of LLVM, it could cause
@@ -118,7 +131,7 @@ class Entry:
                     thread.submit(self._compile, types).result()
             return self._versions[types]
 
-    def _compile(self, types: tuple[tuple[Any, bool], ...]) -> None:
+    def _compile(self, types: Types) -> None:
         began = time.perf_counter()
         if types in self._versions:
             self._versions[types].optimize()

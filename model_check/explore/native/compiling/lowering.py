@@ -441,7 +441,14 @@ class _Expressions(_Instructions):
             return [
                 Value(self.emit(f"call i64 @llvm.ctpop.i64(i64 {self.value(arguments[0]).code})"))
             ]
-        target = self.element(ast.Subscript(arguments[0], arguments[1])).code
+        if function is runtime.call_at:
+            address, *given = map(self.value, arguments)
+            callee = self.emit(f"inttoptr i64 {address.code} to ptr")
+            return [Value(self.emit(f"call i64 {callee}({_operands(given)})"))]
+        element = self.element(ast.Subscript(arguments[0], arguments[1]))
+        if function is runtime.part_of:
+            return [element._replace(size=self.value(arguments[2]).code)]
+        target = element.code
         if function is runtime.read_anew:
             return [Value(self.emit(f"load volatile i64, ptr {target}"))]
         if function is runtime.prefetch:
@@ -461,6 +468,8 @@ class _Expressions(_Instructions):
             runtime.prefetch,
             runtime.read_anew,
             runtime.copy_words,
+            runtime.part_of,
+            runtime.call_at,
         ):
             return self._instruction(function, arguments)
         if function in (np.empty, np.zeros):

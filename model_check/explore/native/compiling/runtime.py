@@ -11,6 +11,8 @@ places in an array of 32-bit numbers.
 
 from __future__ import annotations
 
+import ctypes
+
 import numpy as np
 
 TAG_SHIFT = 56
@@ -59,6 +61,16 @@ def read_anew(array, i):
 def copy_words(target, start, source, first, count):
     """Copy words to a place that does not overlap theirs. Compiled code moves several at once."""
     target[start : start + count] = source[first : first + count]
+
+
+def part_of(array, start, count):
+    """Some elements of an array, as an array that shares their memory."""
+    return array[start : start + count]
+
+
+def call_at(address, *arguments):
+    """Call a function of another program (`compiler.address_of`). It returns a signed number."""
+    return ctypes.cast(int(address), ctypes.py_object).value(*arguments)
 
 
 def stir(word):

@@ -101,13 +101,7 @@ class Orbit:
         """Write `image_print` (the fingerprint under one permutation of each sort), the signatures,
         and `orbit_print`.
         """
-        for slot in self.slots:
-            if isinstance(slot.variable.type, SetType):
-                self._permuter(slot.member)
-            for type_ in (held_type(slot), *slot.variable.keys):
-                self._permuter(type_)
-            if slot.form == "bits" and self._moves(slot.member):
-                self._renamed_rank(slot.member, "r")
+        self.write_permuters()
         if separable(self.layout, self.sorts[0]):
             write_separable_print(self)
             return
@@ -118,6 +112,16 @@ class Orbit:
             "sign", [slot for slot in self.slots if many or self.sorts[0] in slot.variable.keys]
         )
         self._print_of()
+
+    def write_permuters(self) -> None:
+        """Write the functions that rename the values of all variables."""
+        for slot in self.slots:
+            if isinstance(slot.variable.type, SetType):
+                self._permuter(slot.member)
+            for type_ in (held_type(slot), *slot.variable.keys):
+                self._permuter(type_)
+            if slot.form == "bits" and self._moves(slot.member):
+                self._renamed_rank(slot.member, "r")
 
     def _moves(self, type_: Type) -> bool:
         return any(s in self.sorts for s in sorts_of(type_))

@@ -18,13 +18,12 @@ from typing import Any
 
 import numpy as np
 
-from model_check.behaviour.progress import doing
 from model_check.behaviour.trace import Origin
 from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome, Save, ending_in_order
 from model_check.explore.native.searching.late import LateExplorer, digest
 from model_check.explore.native.storing.chunks import Chunk, Spilled
-from model_check.explore.native.storing.saved import Checkpoints, Draft, File
+from model_check.explore.native.storing.saved import Checkpoints, Draft, File, opening
 from model_check.explore.native.storing.upgrade import OtherSpec, Upgrade, asked_formerly
 from model_check.explore.native.storing.visited import SIEVE_BYTES, Visited
 from model_check.explore.spec_digest import spec_digest
@@ -37,6 +36,18 @@ DECIDING = ("eager", "symmetry", "refinement", "properties", "deadlock", "constr
 """The options that decide the answer of a search, beside its first states. The number of workers
 and the limits do not.
 """
+
+
+def asked_for(protocol: Protocol, options: Options) -> dict[str, Any]:
+    """What the command says about the search."""
+    origin = Origin.of(protocol)
+    return {
+        "spec": protocol.ir.name,
+        "scope": dict(origin.scope.sizes),
+        "quorums": origin.quorums,
+        "rules removed": sorted(origin.without),
+        **{name: getattr(options, name) for name in DECIDING},
+    }
 
 
 class Resumable(LateExplorer):
@@ -75,14 +86,8 @@ class Resumable(LateExplorer):
         self.first_prints = np.sort(self.table.all())
         if self.options.save is None:
             return
-        try:
-            with doing(f"reading {self.options.save.folder}"):
-                self.checkpoints = self._open(self.options.save)
-        except OSError as error:
-            raise IonianError(
-                f"cannot use {self.options.save.folder}: {error.strerror}; "
-                "name a folder that you can write to"
-            ) from None
+        with opening(self.options.save):
+            self.checkpoints = self._open(self.options.save)
         if figures := copy.deepcopy(self.checkpoints.figures):
             self._refuse_lower_limit(self.options.save, figures["depth"])
             self.totals = {name: np.array(figures.pop(name), np.int64) for name in self.totals}
@@ -98,11 +103,11 @@ class Resumable(LateExplorer):
     def _open(self, save: Save) -> Checkpoints:
         """Lock the folder. The search of an old folder goes on in a new one within it."""
         if save.resume and asked_formerly(save):
-            self.upgrade = Upgrade(save, self._asked())
+            self.upgrade = Upgrade(save, asked_for(self.protocol, self.options))
             self._refuse_lower_limit(save, self.upgrade.depth)
             save = self.upgrade.save
             self.options = replace(self.options, save=save)
-        return Checkpoints(save, self._asked() | self._digests())
+        return Checkpoints(save, asked_for(self.protocol, self.options) | self._digests())
 
     def _refuse_lower_limit(self, save: Save, depth: int) -> None:
         if self.options.max_depth is not None and depth > self.options.max_depth:
@@ -115,17 +120,6 @@ class Resumable(LateExplorer):
         if self.upgrade:
             self.upgrade.compare(self.outcome, states, self.violated is not None)
         super().note_level(states)
-
-    def _asked(self) -> dict[str, Any]:
-        """What the command says about the search."""
-        origin = Origin.of(self.protocol)
-        return {
-            "spec": self.protocol.ir.name,
-            "scope": dict(origin.scope.sizes),
-            "quorums": origin.quorums,
-            "rules removed": sorted(origin.without),
-            **{name: getattr(self.options, name) for name in DECIDING},
-        }
 
     def _digests(self) -> dict[str, str]:
         """What else decides the answer.

@@ -39,6 +39,7 @@ import numpy as np
 import numpy.typing as npt
 
 from model_check import __version__
+from model_check.behaviour.progress import doing
 from model_check.explore.contract import Save, Stopped
 from model_check.explore.native.storing.chunks import FINGERPRINT, SLICE, Chunk, OnDisk, Spilled
 from spec.language import IonianError
@@ -53,6 +54,10 @@ _KINDS: Mapping[str, npt.DTypeLike] = {
     "positions": np.uint16,
     "rows": np.int64,
     "lengths": np.int32,
+    # Of a search over boxes (`../boxes/journal.py`).
+    "pages": np.int64,
+    "tasks": np.int64,
+    "boxes": np.int32,
 }
 _FRONTIER = ("rows", "lengths")
 
@@ -292,6 +297,18 @@ def asked_of(save: Save) -> dict[str, Any]:
         return _read(save.about) or {}
     except OSError:
         return {}
+
+
+@contextmanager
+def opening(save: Save) -> Iterator[None]:
+    """The body opens a folder. Raises IonianError if the system refuses."""
+    try:
+        with doing(f"reading {save.folder}"):
+            yield
+    except OSError as error:
+        raise IonianError(
+            f"cannot use {save.folder}: {error.strerror}; name a folder that you can write to"
+        ) from None
 
 
 @contextmanager

@@ -1,0 +1,27 @@
+"""The loops of the search over boxes, in Ionian's compiled Python (`compiling/lowering.py`).
+
+They know no protocol and no scope, so they are compiled once for all searches. They ask the spec's
+own program about single rows, and remember its answers. All data lies in one array of words, the
+heap `H`. A record is an address in it, and `H[box + Box.DEPTH]` is a field.
+
+**Results never depend on addresses,** or on the numbers that a heap gives to messages. These follow
+from the tasks that a worker has had before. Wherever an order matters, it is that of `Item.HASH`,
+which depends on contents alone. No hash decides equality.
+
+Each module uses only those before it:
+
+- `records.py`: the map of the heap, and the fields of each record.
+- `heap.py`: memory, lists, and tables that keep each value once.
+- `values.py`: local states, shared values, messages and sets, and their renamings.
+- `steps.py`: the steps of one local state.
+- `shadows.py`: the messages that a box has, or does not need.
+- `closure.py`: closes the sets of a box under silent steps.
+- `properties.py`: checks all states and steps of a box.
+- `joint.py`: the steps that read other nodes.
+- `cover.py`: finds a kept box that covers another one.
+- `catalog.py`: writes boxes so that other heaps can read them.
+- `task.py`: searches the boxes of one shared value.
+- `commands.py`: the one function that Python calls.
+
+`answers.py` is the other side of the questions. It becomes a part of each spec's program.
+"""

@@ -1,0 +1,201 @@
+"""The map of the heap, and the fields of each record.
+
+A record's *contents* begin at its address. Fields that are not a part of its value lie before it,
+at negative offsets. The address 0 stands for none.
+"""
+
+MOST_NODES = 8
+MOST_WORDS = 128
+"""The most words of a row, and of a set of messages as bits."""
+MOST_VIEWS = 62
+"""The most views of one node that a joint step tells apart. Each has a bit."""
+MOST_ITEMS = 1 << 20
+"""The most items of a list, and the most combinations that a property or a step tries in a box."""
+MOST_STEPS = 1 << 12
+MOST_DIALECTS = 1 << 16
+
+VIOLATION, DOUBT = 1, 2
+"""The first two *flags*. A doubt is for another search to settle, such as an undefined expression.
+Further flags stand for witnesses and actions (`../program.py`).
+"""
+FATE_VIEW, STEP_VIEW = range(2)
+"""The first two views: what the tables of dead messages read, and what wide step tests read."""
+
+
+class Trouble:
+    """Why the loops have given up. They then return soon, and their results mean nothing."""
+
+    NO_MEMORY, MANY_MESSAGES, TOO_LARGE = range(1, 4)
+
+
+class Question:
+    """What the loops ask the program of the spec."""
+
+    STEPS, TEST, FATE, RENAME, KIND = range(5)
+
+
+class At:
+    """The places of single words."""
+
+    # Sizes. A set of messages has room for CAPACITY words, of which WIDTH are in use.
+    NODES, FIXED, CAPACITY, WIDTH, BOX_SIZE = range(2, 7)
+    # The address of the program, and lists that describe the spec.
+    PROGRAM, NOTES, BASE, MESSAGE_MASK, SHARED_MASK, NODE_MASKS, VIEW_MASKS = range(7, 14)
+    ORDERS, TESTS, JOINTS, MESSAGE_IMAGES = range(14, 18)
+    HAS_SHARED_RECEIPTS, WIDE_STEP_FLAGS = range(18, 20)
+    # As bits: the loose kinds of messages, the permits, and the joint steps that are left out.
+    LOOSE_KINDS, PERMITS, LEFT_OUT = range(20, 23)
+    # TURN changes with the present shared value. OPEN has the flags that are still looked for.
+    TROUBLE, STAMP, TURN, SHARED, OPEN, DIALECT, QUESTIONS = range(23, 30)
+    # The present task.
+    TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND = range(30, 36)
+
+
+class Arena:
+    """A part of the heap. The lasting one serves all tasks; the passing one is emptied for each."""
+
+    START, NEXT, LIMIT = range(3)
+    LASTING, PASSING = 64, 68
+
+
+class Vector:
+    """An array that grows, and then moves. The last three are the vectors of a task."""
+
+    START, COUNT, ROOM, SIZE = range(4)
+    BOXES, KEPT, SENT = 72, 76, 80
+
+
+class Table:
+    """A hash table of records. Those from PASSING on are emptied for each task."""
+
+    SLOTS, MASK, COUNT, SIZE = range(4)
+    LOCALS, SHARED, MESSAGES, LABELS, SETS, SUBSETS, MAIL, TRANSITIONS, TESTED = range(96, 123, 3)
+    PASSING = 123
+    CLOSURES, TESTED_NOW, CANDIDATES, WAYS, OUTCOMES, MERGED, PARTS, SENT, END = range(123, 150, 3)
+
+
+class Short:
+    """Room for a few hundred words. No function is recursive, so each use has a fixed place."""
+
+    KEY, ROW, AFTER, MASKED, ORIGINAL, RENAMED, SINGLE, ANSWERS = range(520, 9 * 520, 520)
+    LOOSE, LIVE, UNSURE, RECEIVED, THERE, SENDS, IMAGE, TRIES = range(9 * 520, 17 * 520, 520)
+    OFFER, TURNED, PART, CHOSEN, CULPRIT, FIRST_BOX, COUNTS, NEW = range(17 * 520, 25 * 520, 520)
+    SENT_BY = 25 * 520
+    """For each node: the messages that it has ever sent."""
+
+
+_LONG = MOST_ITEMS + 520
+
+
+class Long:
+    """Room for lists of MOST_ITEMS words. Like a record, a list has its `Item.COUNT`."""
+
+    MESSAGES, WORDS, LABEL, MEMBERS, ROOTS, VISIBLE, LABELS, TARGETS = range(
+        _LONG, 9 * _LONG, _LONG
+    )
+    TRANSITIONS, MAPPED, WAYS, JOINT, NEXT, SUCCESSORS, OFFSETS, FLAGS, CATALOGS, END = range(
+        9 * _LONG, 19 * _LONG, _LONG
+    )
+
+
+class Item:
+    """The fields that all values have. WRITTEN is the place in this heap's catalog."""
+
+    COUNT, HASH, MARK, WRITTEN, IMAGES, VIEWS, FATES = range(-1, -8, -1)
+
+
+class Cell:
+    """A remembered answer. Its contents are the question."""
+
+    VALUE, FIELDS = -2, 2
+
+
+class Local:
+    """A local state: the bits of one node in a row, then the node. A view is one, too.
+
+    STEPS has those that touch no shared variable. SHARED_STEPS and COLUMN are of the turn TURN.
+    """
+
+    SEEN, ROOT, STEPS, TURN, SHARED_STEPS, COLUMN = range(-8, -14, -1)
+    FIELDS = 13
+
+
+class Shared:
+    """A shared value. ORDERS lists the renamings that turn it into LEAST, which stands for all."""
+
+    LEAST, ORDERS, FIELDS = -5, -6, 6
+
+
+class Set:
+    """A set of values. The first is its *sample*, and the others have no order."""
+
+    SAME_HASH, FIELDS = -8, 8
+
+
+class Label:
+    """What others see of a step: the new shared value or 0, then the messages that it sends.
+
+    REST is the part that is news to the closure SEEN. LAST is its newest entry of `Long.VISIBLE`.
+    """
+
+    SEEN, REST, LAST, FIELDS = -5, -6, -7, 7
+
+
+class Step:
+    """A step of a local state. Each message in MASK, of the word WORD, enables it."""
+
+    WORD, MASK, TARGET, LABEL, FLAGS, SIZE = range(6)
+
+
+class Fates:
+    """Of the first KNOWN messages, those that matter to a node: two sets of bits from LIVE on.
+
+    The second set has those that matter until an answer is sent. The vector ANSWERS has triples:
+    such an answer, the number of a word, and the messages in that word that wait for the answer.
+    """
+
+    KNOWN, ANSWERS, LIVE = 0, 1, 4
+
+
+class Closure:
+    """All steps of a node in a box. EXITS lists pairs of a label and the set of its targets.
+
+    Four sets of messages follow, each of WIDTH words: those that the box gets at once, those that
+    the node received, those that it sends, and those of the latter that were no news.
+    """
+
+    SET, FLAGS, EXITS, TRANSITIONS, WIDTH, BITS = range(6)
+
+
+class Test:
+    """Some properties. One conjunct reads the VIEW of NODES nodes, beside one that takes a step."""
+
+    NUMBER, FLAGS, VIEW, NODES, READS_SHARED, ON_STEP = range(6)
+
+
+class Joint:
+    """An action that reads the VIEW of other nodes. PERMIT is its number, from 1.
+
+    TEST asks whether a box enables it at all; only an action of no node has one.
+    """
+
+    PERMIT, VIEW, IS_RELAXED, TEST = range(4)
+
+
+class Way:
+    """A joint step. For each other node, MASKS has the views that allow it."""
+
+    LABEL, TARGETS, TRANSITIONS, MASKS = range(4)
+
+
+class Box:
+    """A box. A *row* is its form between heaps: it ends with the sets, and refers to a catalog.
+
+    The box came from box PARENT of task SOURCE, by a step with LABEL and then the renaming ORDER.
+    In a heap, its shadow follows its MESSAGES, and is right while KNOWN messages are known.
+    """
+
+    SOURCE, PARENT, ORDER, DEPTH, IS_COVERED, SHARED, LABEL, DIALECT, MAIL, SETS = range(10)
+    KNOWN = MAIL
+    CLOSURES = SETS + MOST_NODES
+    MESSAGES = CLOSURES + MOST_NODES

@@ -1,0 +1,77 @@
+"""Chooses what is loose, by searches at a small scope. Any choice is sound; a good one is fast."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import TypeGuard
+
+from model_check.explore.contract import Options
+from model_check.explore.ladder import Ladder
+from model_check.explore.native.boxes.crew import Crew
+from model_check.explore.native.boxes.program import BoxProgram
+from model_check.explore.native.boxes.store import BoxEngine
+from model_check.explore.native.boxes.sweep import Sweep
+from model_check.explore.native.boxes.worker import Looseness
+from model_check.explore.reduction.locality import NotLocal
+from spec.language import IonianError, Protocol, Scope
+
+_MOST_BOXES = 20_000
+
+
+def loose_choices(program: BoxProgram) -> dict[str, Looseness]:
+    """All that may be loose, by name: joint actions, and kinds of messages."""
+    joint = enumerate(program.locality.joint, 1)
+    actions = {o.action.name: Looseness(permits=1 << i) for i, o in joint if o.may_be_loose}
+    return actions | {name: Looseness(kinds=1 << i) for i, name in enumerate(program.kinds)}
+
+
+def looseness_of(program: BoxProgram, names: Collection[str]) -> Looseness:
+    """The looseness in which the named things are loose."""
+    chosen = [choice for name, choice in loose_choices(program).items() if name in names]
+    return Looseness(sum(c.kinds for c in chosen), sum(c.permits for c in chosen))
+
+
+def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
+    """The spec at a small scope. None if the search is small itself, or has no such scope."""
+    # A class without unread history has an IR for one setting of the switches only.
+    spec = next(c for c in type(protocol).__mro__ if _is_whole(c, options))
+    default, sizes = spec.default_scope, dict(protocol.scope.sizes)
+    if options.start or (default and Ladder(spec, ()).includes(default, protocol.scope)):
+        return None
+    for name, sort in protocol.sort_names().items():
+        sizes[name] = min(sizes[name], 1 if sort.position else 2 if sort.ordered else 3)
+    for name, _ in spec.ir.switches:
+        sizes.pop(name, None)
+    try:
+        small = spec(Scope(**sizes), without=tuple(protocol.without))
+        if small.scope == protocol.scope:
+            return None
+        return BoxEngine(small, replace(options, workers=1))
+    except IonianError:
+        return None
+
+
+def _is_whole(cls: type, options: Options) -> TypeGuard[type[Protocol]]:
+    return issubclass(cls, Protocol) and set(options.ignored) <= {v.name for v in cls.ir.variables}
+
+
+def choose_loose(pilot: BoxEngine) -> list[str]:
+    """Loosen one thing after the other, as long as all properties still hold."""
+    chosen: list[str] = []
+    with suppress(NotLocal):
+        crew = Crew(pilot)
+        for name in loose_choices(pilot.program):
+            sweep = Sweep(crew, looseness_of(pilot.program, [*chosen, name]))
+            while sweep.goes_on:
+                sweep.round(partial(_demand_small, sweep))
+            if not sweep.is_stuck:
+                chosen.append(name)
+    return chosen
+
+
+def _demand_small(sweep: Sweep, boxes: int, _: int) -> None:
+    if sweep.boxes + boxes > _MOST_BOXES:
+        raise NotLocal("even the small scope has many boxes")

@@ -1,0 +1,187 @@
+"""Runs a search over boxes: a loose sweep if that may help, and an exact one if it is needed."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from contextlib import closing, nullcontext
+from functools import partial
+
+from model_check.behaviour.trace import Trace
+from model_check.explore import memory
+from model_check.explore.audit.reference import AuditError
+from model_check.explore.contract import (
+    ActionCoverage,
+    Options,
+    Outcome,
+    Progress,
+    Violation,
+    auditing,
+    end_after,
+    ending_in_order,
+)
+from model_check.explore.interpreter import Checks
+from model_check.explore.native.boxes.crew import Crew, Hire
+from model_check.explore.native.boxes.journal import Journal
+from model_check.explore.native.boxes.kernel.records import VIOLATION
+from model_check.explore.native.boxes.pilot import (
+    choose_loose,
+    loose_choices,
+    looseness_of,
+    pilot_of,
+)
+from model_check.explore.native.boxes.probe import BoxProbe
+from model_check.explore.native.boxes.runs import Unfolding
+from model_check.explore.native.boxes.scout import Scout, Visit
+from model_check.explore.native.boxes.store import BoxEngine
+from model_check.explore.native.boxes.sweep import Sighting, Sweep
+from model_check.explore.native.boxes.worker import EXACT
+from model_check.explore.native.searching.engine import PROGRESS_SECONDS
+from model_check.explore.reduction.locality import NotLocal
+from model_check.explore.shortening import shortened
+from spec.language import Protocol
+
+
+class BoxSearch:
+    """One search. It raises NotLocal if it meets what only a search over states can decide."""
+
+    def __init__(self, protocol: Protocol, options: Options, hire: Hire | None = None) -> None:
+        self.created = time.perf_counter()
+        self.protocol, self.options, self.hire = protocol, options, hire
+        self.engine = BoxEngine(protocol, options)
+        self.pilot = pilot_of(protocol, options)
+        self.outcome = Outcome(exact=True, boxes=True)
+        self.real: dict[int, int] = {}
+        """The flags that an exact box has shown, with the depth of each."""
+
+    def run(self, loose: Sequence[str] | None = None) -> Outcome:
+        """Search until a verdict or a limit. `loose` replaces the choice of the pilot."""
+        out, save = self.outcome, self.options.save
+        with closing(Journal(self.engine, save)) if save else nullcontext() as self.journal:
+            self.crew = Crew(self.engine, self.journal, self.hire)
+            self.sweep = Sweep(self.crew, EXACT)
+            self.began = self.reported_at = time.perf_counter()
+            self.compiled_before = self.engine.compile_seconds
+            with ending_in_order(out):
+                if loose is None:
+                    loose = choose_loose(self.pilot) if self.pilot else ()
+                self._decide(loose)
+            self._report()
+            if self.journal:
+                with ending_in_order(out):
+                    self.journal.seal(out.depth, out.seconds)
+        if self.options.audit and out.found_nothing:
+            with auditing(out):
+                out.sample = self.crew.own.with_room(lambda: BoxProbe(self.sweep).run())
+        return out
+
+    def _decide(self, loose: Sequence[str]) -> None:
+        program, exact = self.engine.program, self.sweep
+        if (looseness := looseness_of(program, loose)) != EXACT:
+            self.outcome.loose = tuple(name for name in loose_choices(program) if name in loose)
+            self._finish(Sweep(self.crew, looseness))
+            if not self.sweep.is_stuck:
+                self._confirm_flags(exact)
+                return
+            if self._finds_run():
+                return
+            self.outcome.loose = ()
+        self._finish(exact)
+        if exact.is_stuck and not self._finds_run():
+            raise NotLocal("a box has an error, or a property that minds a stutter")
+
+    def _finish(self, sweep: Sweep) -> None:
+        self.sweep = sweep
+        while sweep.goes_on:
+            self._round(sweep)
+
+    def _round(self, sweep: Sweep) -> None:
+        sweep.round(partial(self._look, sweep))
+        if sweep.looseness == EXACT:
+            self.real = {flag: seen[0].depth for flag, seen in sweep.sightings.items()} | self.real
+
+    def _confirm_flags(self, exact: Sweep) -> None:
+        """Find an exact box for each witness and action of a loose sweep, or show that none is."""
+        program, sweep = self.engine.program, self.sweep
+        flags = [*program.witness_flags.values(), *program.action_flags.values()]
+        seen = [flag for flag in flags if flag & sweep.flags]
+        # The deepest first, because the others may lie on its way.
+        for flag in sorted(seen, key=lambda flag: sweep.sightings[flag][0], reverse=True):
+            for sighting in sweep.sightings[flag]:
+                if flag not in self.real:
+                    self.crew.own.with_room(partial(self._scout, sighting, flag))
+        while exact.goes_on and not self.real.keys() >= set(seen):
+            self._round(exact)
+        if exact.flags & VIOLATION:
+            raise AuditError("loose boxes lack a violation that exact ones have")
+        if exact.is_stuck:
+            raise NotLocal("a box has an error, or a property that minds a stutter")
+
+    def _scout(self, sighting: Sighting, flag: int) -> tuple[Scout, Visit | None]:
+        program, left_out = self.engine.program, self.sweep.looseness.permits
+        # With their guards, the loose actions are costly. Few flags need them.
+        for permit, owned in enumerate(program.locality.joint, 1):
+            if program.action_flags[owned.action.name] == flag:
+                left_out &= ~(1 << permit)
+        wanted = self.sweep.flags & ~sum(self.real)
+        scout = Scout(self.crew.own, self.sweep.path(sighting), wanted, left_out)
+        visit = scout.find(flag)
+        self.real = scout.depths | self.real
+        return scout, visit
+
+    def _finds_run(self) -> bool:
+        """Whether CPython confirms a violation of the present sweep. It goes to the outcome."""
+        worker = self.crew.own
+        worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
+        runs = (
+            worker.with_room(partial(self._run_to, s))
+            for s in self.sweep.sightings.get(VIOLATION, ())
+        )
+        run = next((run for run in runs if run is not None), None)
+        if run is not None:
+            self.outcome.violation = Violation(run.violates, (), run)
+        return run is not None
+
+    def _run_to(self, sighting: Sighting) -> Trace | None:
+        scout, visit = self._scout(sighting, VIOLATION)
+        if visit is None:
+            return None
+        checks = Checks(self.protocol, self.options.properties, (), self.options.refinement)
+        steps = Unfolding(scout.heap, scout.first, visit).steps(checks)
+        return None if steps is None else shortened(checks, scout.first, steps)
+
+    def _report(self) -> None:
+        out, program, sweep = self.outcome, self.engine.program, self.sweep
+        self._note_costs()
+        out.distinct_states = max(sweep.boxes, out.distinct_states if out.stopped else 0)
+        out.generated_states, out.depth = sweep.offers, sweep.depth
+        out.witnesses = {name: self.real.get(flag) for name, flag in program.witness_flags.items()}
+        out.left_scope = {
+            name for name, flag in program.leaving_flags.items() if flag & sweep.flags
+        }
+        for name, flag in program.action_flags.items():
+            enabled = int(sweep.counts[flag.bit_length() - 1]) if flag in self.real else 0
+            out.coverage[name] = ActionCoverage(sweep.boxes, enabled)
+
+    def _note_costs(self) -> float:
+        """Note time and memory. Returns the seconds that this process has searched."""
+        out = self.outcome
+        paused = self.engine.compile_seconds - self.compiled_before + self.crew.start_seconds
+        seconds = time.perf_counter() - self.began - paused
+        out.compile_seconds = self.began - self.created + paused
+        out.seconds = seconds + (self.journal.earlier_seconds if self.journal else 0)
+        out.memory = max(out.memory, memory.held() + self.crew.memory_elsewhere)
+        return seconds
+
+    def _look(self, sweep: Sweep, boxes: int, tasks: int) -> None:
+        """Save, report progress, and end the search at a limit of time or memory."""
+        out, seconds = self.outcome, self._note_costs()
+        out.distinct_states = sweep.boxes + boxes
+        if self.journal and self.journal.is_due:
+            self.journal.seal(sweep.depth, out.seconds)
+        memory.end_above(self.engine.memory_limit, memory.held())
+        end_after(self.options.max_time, seconds)
+        if self.options.progress and time.perf_counter() - self.reported_at > PROGRESS_SECONDS:
+            self.reported_at = time.perf_counter()
+            figures = sweep.depth, out.distinct_states, sweep.offers, out.seconds, out.memory
+            self.options.progress(Progress(*figures, tasks, "", cover=True, boxes=True))
