@@ -137,6 +137,9 @@ class Raft(Protocol):
         Rung(Scope(term=2, index=2)),
         Rung(Scope(node=5, term=2, index=1)),
         Rung(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
+        Rung(Scope(node=5, term=2, index=2)),
+        Rung(Scope(term=3, index=3)),
+        Rung(Scope(term=4, index=2)),
     )
 
     current_term: Map[Node, Term]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -10,6 +11,8 @@ from rich.text import Text
 
 from ionian.cli.common import (
     after_counterexample,
+    boxes_option,
+    cover_of,
     engine_option,
     full_option,
     rebuild,
@@ -19,6 +22,7 @@ from ionian.cli.common import (
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
 from ionian.report.check import (
     console,
+    kept,
     live_progress,
     print_end,
     print_next,
@@ -57,6 +61,7 @@ from spec.language.values import rule_id
     default=None,
     help="Search with covering: it needs no constraints, but a run may be longer.",
 )
+@boxes_option
 @full_option
 @stats_option
 @engine_option
@@ -68,6 +73,7 @@ def break_rules(
     spec: str,
     rules: tuple[str, ...],
     cover: bool | None,
+    boxes: bool | None,
     full: bool,
     stats: bool,
     engine: str,
@@ -93,7 +99,8 @@ def break_rules(
                 f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
             )
     chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
-    if cover is not None:
+    chosen = [replace(experiment, boxes=boxes is not False) for experiment in chosen]
+    if (cover := cover_of(cover, boxes)) is not None:
         chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
     report.follows = len(chosen) == 1
     removals = Removals(protocol, chosen)
@@ -157,6 +164,7 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
         )
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
     same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
+    same_cover += "" if removal.experiment.boxes else " --no-boxes"
     same_engine = "" if engine == "native" else f" --engine {engine}"
     put(
         out,
@@ -178,8 +186,7 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
         )
         put(
             out,
-            f"{scope}, {counted(result.distinct_states, 'state')}, "
-            f"{duration(removal.seconds)}{bounds}",
+            f"{scope}, {kept(result)}, {duration(removal.seconds)}{bounds}",
             2,
             style="dim",
         )

@@ -268,6 +268,12 @@ stats_option = click.option(
 full_option = click.option(
     "--full", is_flag=True, help="Show all variables of a counterexample, step by step."
 )
+boxes_option = click.option(
+    "--boxes/--no-boxes",
+    default=None,
+    help="Keep a set of local states for each node, if the spec allows it (default: on with "
+    "--cover). --no-boxes counts single states.",
+)
 search_options = together(
     engine_option,
     click.option(
@@ -285,6 +291,7 @@ search_options = together(
         default=None,
         help="Skip a state that was seen with more messages (default: on with --eager).",
     ),
+    boxes_option,
     workers_option,
     click.option(
         "--max-memory",
@@ -325,21 +332,29 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     symmetry, eager = asked["symmetry"], asked["eager"]
     if symmetry is None:
         symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
-    cover = asked.get("cover")
+    cover, boxes = cover_of(asked.get("cover"), asked.get("boxes")), asked.get("boxes")
     if cover and (eager is False or asked["max_depth"] is not None):
         other = "--no-eager" if eager is False else "--max-depth"
         raise IonianError(
-            f"--cover and {other} do not go together: covering sends all messages at once. "
-            "Leave one of them out."
+            f"--{'boxes' if boxes else 'cover'} and {other} do not go together: "
+            "covering sends all messages at once. Leave one of them out."
         )
     eager = cover or eager
     if eager is None:
         eager = is_eager_by_default(protocol) and asked["max_depth"] is None
-    return asked | {
-        "symmetry": symmetry,
-        "eager": eager,
-        "cover": eager if cover is None else cover,
-    }
+    cover = eager if cover is None else cover
+    boxes = cover if boxes is None else boxes
+    return asked | {"symmetry": symmetry, "eager": eager, "cover": cover, "boxes": boxes}
+
+
+def cover_of(cover: bool | None, boxes: bool | None) -> bool | None:
+    """What the user says about covering. --boxes includes it."""
+    if boxes and cover is False:
+        raise IonianError(
+            "--boxes and --no-cover do not go together: boxes cover each other. "
+            "Leave one of them out."
+        )
+    return boxes or cover
 
 
 def after_counterexample(html_file: Path | None) -> str:

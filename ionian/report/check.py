@@ -36,6 +36,7 @@ from spec.language import State, Step
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 """The colour of a verdict, by its exit status."""
+BOX = "sets of states; --no-boxes counts single states"
 _SHORT = 24
 _LIKELY = 1e-6
 """If the probability of a fingerprint collision is at least this, the verdict names it."""
@@ -59,6 +60,10 @@ def live_progress(
 
 def progress_line(now: Progress) -> Text:
     """The figures of a running search, on one line."""
+    if now.boxes:
+        boxes, tasks = counted(now.distinct_states, "box", "boxes"), counted(now.frontier, "task")
+        costs = f"{now.seconds:.0f} s  memory {in_bytes(now.memory)}"
+        return Text(f"{boxes}  {tasks} left in this round  {costs}", style="dim")
     rate = now.distinct_states / now.seconds if now.seconds else 0
     return Text(
         f"depth {now.depth}  {number(now.distinct_states)} distinct of "
@@ -77,6 +82,8 @@ def progress_line(now: Progress) -> Text:
 
 def expectation(result: Result) -> str:
     """How large an unfinished search will be, from its levels so far."""
+    if result.boxes:
+        return "estimate: none for boxes; --no-boxes estimates the slower search over states"
     expected = estimate(result.levels, result.bounds.max_depth)
     if expected is None:
         return "estimate: too early to say how many states there are"
@@ -236,8 +243,15 @@ def _searched(result: Result) -> str:
 
 def _states(result: Result) -> str:
     """The number of states, and whether it is less than that of all reachable states."""
-    states = counted(result.distinct_states, "state")
-    return f"{states} after reductions" if reductions(result) else states
+    if result.boxes:
+        return f"{kept(result)} ({BOX})"
+    return f"{kept(result)} after reductions" if reductions(result) else kept(result)
+
+
+def kept(result: Result) -> str:
+    """What a search has kept, with its unit."""
+    count = result.distinct_states
+    return counted(count, "box", "boxes") if result.boxes else counted(count, "state")
 
 
 def reductions(result: Result) -> list[str]:
@@ -246,7 +260,8 @@ def reductions(result: Result) -> list[str]:
     return [
         *["symmetry"] * result.symmetry,
         *["partial-order reduction, dead messages dropped"] * result.eager,
-        *["covering (depths leave out steps that only send)"] * result.cover,
+        *["covering (depths leave out steps that only send)"] * (result.cover and not result.boxes),
+        *["covering, boxes (depths count only the steps between boxes)"] * result.boxes,
         *history,
     ]
 
@@ -254,6 +269,11 @@ def reductions(result: Result) -> list[str]:
 def _print_reductions(out: Console, result: Result) -> None:
     if used := reductions(result):
         put(out, f"reductions: {', '.join(used)}", 0, style="dim")
+    if result.loose:
+        loose = ", ".join(result.loose)
+        put(out, f"the boxes also hold unreachable states; loose: {loose}", 0, style="dim")
+    if result.no_boxes:
+        put(out, f"no boxes: {result.no_boxes}", 0, style="dim")
 
 
 def _print_audit(out: Console, result: Result | Simulation) -> None:
@@ -370,10 +390,12 @@ def _print_coverage(out: Console, result: Figures) -> None:
     """
     table = Table(box=None, pad_edge=False)
     table.add_column("action", overflow="fold")
-    for heading in ("evaluated", "enabled", "new states"):
+    in_boxes = isinstance(result, Result) and result.boxes
+    for heading in ("enabled in boxes",) if in_boxes else ("evaluated", "enabled", "new states"):
         table.add_column(heading, justify="right")
     for name, count in result.coverage.items():
-        table.add_row(Text(name), number(count.evaluated), number(count.enabled), number(count.new))
+        counts = [count.enabled] if in_boxes else [count.evaluated, count.enabled, count.new]
+        table.add_row(Text(name), *map(number, counts))
     out.print()
     out.print(table)
     if reached := [
@@ -396,22 +418,23 @@ def _print_constraints(out: Console, result: Result) -> None:
 
 
 def _figures(result: Result) -> str:
+    unit = "boxes" if result.boxes else "states"
     compiled = (
         f"compiling {duration(result.compile_seconds)}, " if result.engine == "native" else ""
     )
     rate = (
-        f" ({number(round(result.distinct_states / result.seconds))} states/s)"
+        f" ({number(round(result.distinct_states / result.seconds))} {unit}/s)"
         if result.seconds >= 0.01
         else ""
     )
     chance = result.collision_chance
     collision = (
-        "states compared in full"
+        f"{unit} compared in full"
         if chance == 0
         else f"probability of a fingerprint collision: {chance:.1e}"
     )
     return (
-        f"{number(result.distinct_states)} distinct states, {number(result.generated_states)} "
+        f"{number(result.distinct_states)} distinct {unit}, {number(result.generated_states)} "
         f"generated, depth {result.depth}; "
         f"{compiled}exploring {duration(result.seconds)}{rate}, memory {in_bytes(result.memory)}; "
         f"{collision}"
@@ -496,7 +519,8 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     depth = (
         "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
     )
-    compared = f"{counted(result.transitions, 'step')} compared with {result.abstract}"
+    steps = "all their steps" if result.boxes else counted(result.transitions, "step")
+    compared = f"{steps} compared with {result.abstract}"
     put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
     print_warnings(out, result)
     if stats:

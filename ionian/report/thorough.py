@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_judgement, print_result, put, reductions
+from ionian.report.check import BOX, print_judgement, print_result, put, reductions
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
 from model_check.explore.thorough import Climb
@@ -20,13 +20,16 @@ def print_rung(out: Console, climb: Climb, rung: Rung) -> None:
     names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}
     result = climb.results[-1]
+    unit = "boxes" if result.boxes else "states"
     if len(climb.results) == 1:
         removed = [word for rule in climb.origin.without for word in ("--without", rule)]
         put(out, shlex.join([climb.origin.spec, "--thorough", *removed]), 0, style="bold")
-        out.print(_row(headings.values(), "states", "time", "verdict"), style="dim", soft_wrap=True)
+        out.print(_row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
     sizes = (f"{rung.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
     tests = f", tests {counted(len(rung.shows), 'new rule')}" if rung.shows else ""
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
+    if result.boxes != climb.results[0].boxes:
+        verdict += f" (counts {unit})"
     seconds = duration(result.compile_seconds + result.seconds)
     out.print(_row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
 
@@ -46,7 +49,9 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
     if climb.trace is not None:
         return
     green = climb.green
-    if any(map(reductions, green)):
+    if any(result.boxes for result in green):
+        put(out, f"boxes are {BOX}", 0, style="dim")
+    elif any(map(reductions, green)):
         put(out, "states are counted after reductions", 0, style="dim")
     for warning in dict.fromkeys(text for result in green for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")

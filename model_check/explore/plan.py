@@ -9,12 +9,13 @@ from dataclasses import dataclass, replace
 
 from model_check.behaviour.edge import depends_on_names
 from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.history import unread_history
+from model_check.behaviour.history import unread_history, without_history
 from model_check.behaviour.verdict import check_names, properties_of
 from model_check.explore.audit.reference import is_affordable
 from model_check.explore.contract import Options
 from model_check.explore.liveness.check import wanted
 from model_check.explore.reduction.covering import obstacle
+from model_check.explore.reduction.locality import NotLocal
 from model_check.explore.reduction.messages import message_sets
 from spec.language import IonianError, Protocol, ir
 from spec.language.errors import short_path
@@ -28,15 +29,17 @@ class Plan:
 
     options: Options
     warnings: tuple[str, ...]
+    no_boxes: str
+    """Why the search goes state by state, although boxes were asked for."""
 
 
-def plan(protocol: Protocol, asked: Options, on: str | None) -> Plan:
-    """Choose the reductions and the audit. Raises IonianError for options that do not fit."""
+def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") -> Plan:
+    """Choose the reductions and the audit. Raises IonianError for options that do not fit.
+
+    `gave_up` is the reason why a search over boxes has ended without a verdict.
+    """
     _check_options(protocol, asked)
     options, warnings = asked, []
-    if options.cover and (reason := obstacle(options, on)):
-        options = replace(options, cover=False)
-        warnings.append(f"no covering, so more states: {reason}")
     abstract = abstraction(protocol, options.refinement)[0].ir.actions if options.refinement else ()
     if options.symmetry and (place := depends_on_names(*protocol.ir.actions, *abstract)):
         options = replace(options, symmetry=False)
@@ -47,7 +50,32 @@ def plan(protocol: Protocol, asked: Options, on: str | None) -> Plan:
         )
     ignored = unread_history(protocol.ir, *_evaluated(protocol, options))
     options = replace(options, ignored=ignored, audit=is_affordable(protocol, options))
-    return Plan(options, tuple(warnings))
+    no_boxes = ""
+    if options.boxes:
+        options, no_boxes = _boxes_if_possible(protocol, options, gave_up)
+    if options.cover and not options.boxes and (reason := obstacle(options, on)):
+        options = replace(options, cover=False)
+        warnings.append(f"no covering, so more states: {reason}")
+    return Plan(options, tuple(warnings), no_boxes)
+
+
+def _boxes_if_possible(protocol: Protocol, options: Options, gave_up: str) -> tuple[Options, str]:
+    """The options with boxes; or without them, and the reason."""
+    save, without = options.save, replace(options, boxes=False)
+    if options.engine != "native":
+        return without, "only the native engine has them"
+    from model_check.explore.native.boxes import journal, premise  # noqa: PLC0415  # it loads LLVM
+
+    inner = journal.for_states(save) if save else None
+    if gave_up:
+        return replace(without, save=inner), gave_up
+    if save and save.resume and inner and inner.about.exists():
+        return replace(without, save=inner), "the saved search has none"
+    try:
+        premise.locality_of(without_history(protocol, options.ignored), options)
+    except NotLocal as reason:
+        return without, str(reason)
+    return options, ""
 
 
 def _evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Refinement]:

@@ -71,6 +71,7 @@ class RefinementResult(Result):
         )
         return self.select(
             *asked,
+            *("boxes", "loose", "no_boxes"),
             "verdict",
             "stopped",
             *figures,
@@ -122,6 +123,7 @@ def refine(
     symmetry: bool = False,
     eager: bool = False,
     cover: bool = False,
+    boxes: bool = False,
     workers: int = 1,
     max_depth: int | None = None,
     max_memory: int | None = None,
@@ -133,13 +135,14 @@ def refine(
     """Explore a protocol at its scope and check every step against the abstract protocol:
     `refine(Paxos(scope), Voting)`.
     """
-    protocol = searchable(protocol)
+    protocol, cover = searchable(protocol), cover or boxes
     mapping = mapping_to(type(protocol), abstract)
     options = Options(
         engine=engine,
         symmetry=symmetry,
         eager=eager or cover,
         cover=cover,
+        boxes=boxes,
         workers=workers,
         max_depth=max_depth,
         max_memory=max_memory,

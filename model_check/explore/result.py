@@ -52,6 +52,8 @@ class Result(EngineResult, Outcome):
     """The actions whose fairness was ignored."""
     is_unaudited: bool = False
     """Whether the audit was left out, because one state would take CPython too long."""
+    no_boxes: str = ""
+    """Why the search went state by state, although boxes were asked for."""
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
@@ -122,6 +124,9 @@ class Result(EngineResult, Outcome):
             "symmetry",
             "eager",
             "cover",
+            "boxes",
+            "loose",
+            "no_boxes",
             "ignored",
             "bounds",
             "properties",

@@ -46,6 +46,8 @@ class Experiment:
     cover: bool = False
     actions: tuple[str, ...] = ()
     """The only actions that the search takes; empty for all."""
+    boxes: bool = False
+    """Whether a search with covering keeps boxes, where it can."""
 
 
 @dataclass(frozen=True)
@@ -199,6 +201,7 @@ def search_all(
     result = search(
         symmetry=not experiment.quorums,
         cover=experiment.cover,
+        boxes=experiment.cover and experiment.boxes,
         constraints=experiment.constraints,
         properties=safety,
     )

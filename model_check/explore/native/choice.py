@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from model_check.explore.contract import Options, Outcome
+from model_check.explore.native.boxes.program import BoxProgram
+from model_check.explore.native.boxes.search import BoxSearch
 from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.covering.search import CoveringSearch
 from model_check.explore.native.generating.codegen import Program
@@ -10,6 +14,7 @@ from model_check.explore.native.generating.layout import Layout
 from model_check.explore.native.searching.engine import generating
 from model_check.explore.native.searching.explorer import Explorer
 from model_check.explore.native.searching.on_disk import SavedExplorer
+from model_check.explore.reduction.locality import NotLocal
 from spec.language import Protocol, State
 
 
@@ -19,6 +24,8 @@ def explore(protocol: Protocol, options: Options) -> Outcome:
     Raises ScopeError if the scope does not fit the layout, and IonianError if an expression has no
     value.
     """
+    if options.boxes:
+        return BoxSearch(protocol, options).run()
     if options.cover and not options.save:
         return CoveringSearch(protocol, options).run()
     if options.save:
@@ -37,9 +44,17 @@ def explore_for(protocol: Protocol, options: Options, state: State) -> tuple[Out
 
 
 def source(
-    protocol: Protocol, symmetry: bool = False, eager: bool = False, cover: bool = False
+    protocol: Protocol,
+    symmetry: bool = False,
+    eager: bool = False,
+    cover: bool = False,
+    boxes: bool = False,
 ) -> str:
     """The generated program of a search, as `--print-code` shows it."""
     with generating():
+        cover = cover or boxes
         options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
+        if boxes:
+            with suppress(NotLocal):
+                return BoxProgram(Layout(protocol), options).source
         return (CoveringProgram if cover else Program)(Layout(protocol), options).source

@@ -1,5 +1,8 @@
 """One search on many workers, which may be on many machines.
 
+A search over boxes deals its own tasks, and `boxes.py` only carries them. The rest of this folder
+is for searches over states.
+
 A level is one ordered list, and worker w holds its w-th contiguous part. Each fingerprint belongs
 to one worker, its owner. Level by level:
 

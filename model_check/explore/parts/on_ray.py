@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from model_check.behaviour.extras import install_command
@@ -17,6 +18,7 @@ from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.behaviour.trace import Origin
 from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome, Stopped, WorkerLost
+from model_check.explore.parts.boxes import BoxPart, explore_boxes
 from model_check.explore.parts.part import Part
 from model_check.explore.parts.search import PATIENCE, PartsSearch
 from spec.language import IonianError, Protocol
@@ -59,7 +61,7 @@ class _Worker:
         options = replace(
             options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours)
         )
-        self.part = Part(
+        self.part = (BoxPart if options.boxes else Part)(
             without_history(find_protocol(spec)(**settings), options.ignored), options, number, size
         )
 
@@ -140,6 +142,10 @@ class RayFleet:
             [w.call.remote(last, *a) for w, a in zip(self.workers, arguments, strict=True)], seconds
         )
 
+    def call_one(self, number: int, method: str, seconds: float, *arguments: object) -> Any:
+        """Call a method of one worker."""
+        return _answers([self.workers[number].call.remote(method, *arguments)], seconds)[0]
+
     def close(self) -> None:
         """Stop all workers that are left."""
         for worker in self.workers:
@@ -202,10 +208,11 @@ def explore_on_ray(protocol: Protocol, options: Options) -> Outcome:
     A caller's own connection to Ray is used, and stays open.
     """
     connected = ray.is_initialized()
+    start = partial(RayFleet, protocol, processors=options.workers)
     try:
-        return PartsSearch(
-            protocol, options, lambda of_parts: RayFleet(protocol, of_parts, options.workers)
-        ).run()
+        if options.boxes:
+            return explore_boxes(protocol, options, start)
+        return PartsSearch(protocol, options, start).run()
     finally:
         if not connected:
             ray.shutdown()

@@ -14,6 +14,7 @@ import numpy.typing as npt
 
 from model_check.explore import memory
 from model_check.explore.contract import Options, Outcome
+from model_check.explore.native.boxes.store import BoxEngine
 from model_check.explore.native.searching.late import LateExplorer, digest
 from model_check.explore.native.storing.chunks import (
     FINGERPRINT,
@@ -66,7 +67,7 @@ class Share:
     sample: list[Words] = field(default_factory=list)
 
 
-def versions(explorer: LateExplorer) -> dict[str, str]:
+def versions(explorer: LateExplorer | BoxEngine) -> dict[str, str]:
     """What all machines of a search must agree on.
 
     Ionian is compared by the text of its explorers, because two clones may have one version number.
@@ -77,6 +78,17 @@ def versions(explorer: LateExplorer) -> dict[str, str]:
         "Ionian": digest(source.read_bytes() for source in sources),
         "the spec": explorer.program_digest(),
     }
+
+
+def demand_versions(explorer: LateExplorer | BoxEngine, expected: dict[str, str]) -> None:
+    """Raise IonianError if this machine has other `versions`."""
+    worker = f"the worker on {platform.node()}"
+    for name, version in versions(explorer).items():
+        if version != expected[name]:
+            raise IonianError(
+                f"{worker} has another version of {name}: {version}, not {expected[name]}; "
+                "install the same one on all machines"
+            )
 
 
 class Part(LateExplorer):
@@ -93,16 +105,10 @@ class Part(LateExplorer):
 
     def check(self, expected: dict[str, str]) -> None:
         """Raise IonianError if this worker cannot take part."""
-        worker = f"the worker on {platform.node()}"
-        for name, version in versions(self).items():
-            if version != expected[name]:
-                raise IonianError(
-                    f"{worker} has another version of {name}: {version}, not {expected[name]}; "
-                    "install the same one on all machines"
-                )
+        demand_versions(self, expected)
         if self.options.save and not self.options.save.about.exists():
             raise IonianError(
-                f"{worker} does not see {self.options.save.folder}; "
+                f"the worker on {platform.node()} does not see {self.options.save.folder}; "
                 "name a folder that all machines share"
             )
 

@@ -6,7 +6,6 @@ from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TypeGuard
 
 from model_check.explore.contract import Options
 from model_check.explore.ladder import Ladder
@@ -18,7 +17,8 @@ from model_check.explore.native.boxes.worker import Looseness
 from model_check.explore.reduction.locality import NotLocal
 from spec.language import IonianError, Protocol, Scope
 
-_MOST_BOXES = 20_000
+_ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
+"""A trial begins no round after the first number, and the pilot gives up at the second."""
 
 
 def loose_choices(program: BoxProgram) -> dict[str, Looseness]:
@@ -36,15 +36,12 @@ def looseness_of(program: BoxProgram, names: Collection[str]) -> Looseness:
 
 def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
     """The spec at a small scope. None if the search is small itself, or has no such scope."""
-    # A class without unread history has an IR for one setting of the switches only.
-    spec = next(c for c in type(protocol).__mro__ if _is_whole(c, options))
+    spec = type(protocol)
     default, sizes = spec.default_scope, dict(protocol.scope.sizes)
     if options.start or (default and Ladder(spec, ()).includes(default, protocol.scope)):
         return None
     for name, sort in protocol.sort_names().items():
         sizes[name] = min(sizes[name], 1 if sort.position else 2 if sort.ordered else 3)
-    for name, _ in spec.ir.switches:
-        sizes.pop(name, None)
     try:
         small = spec(Scope(**sizes), without=tuple(protocol.without))
         if small.scope == protocol.scope:
@@ -54,10 +51,6 @@ def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
         return None
 
 
-def _is_whole(cls: type, options: Options) -> TypeGuard[type[Protocol]]:
-    return issubclass(cls, Protocol) and set(options.ignored) <= {v.name for v in cls.ir.variables}
-
-
 def choose_loose(pilot: BoxEngine) -> list[str]:
     """Loosen one thing after the other, as long as all properties still hold."""
     chosen: list[str] = []
@@ -65,7 +58,7 @@ def choose_loose(pilot: BoxEngine) -> list[str]:
         crew = Crew(pilot)
         for name in loose_choices(pilot.program):
             sweep = Sweep(crew, looseness_of(pilot.program, [*chosen, name]))
-            while sweep.goes_on:
+            while sweep.goes_on and sweep.boxes < _ENOUGH_BOXES:
                 sweep.round(partial(_demand_small, sweep))
             if not sweep.is_stuck:
                 chosen.append(name)

@@ -9,15 +9,17 @@ from __future__ import annotations
 import functools
 import heapq
 import itertools
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from model_check.explore.native.boxes.kernel.commands import Command
 from model_check.explore.native.boxes.kernel.records import DOUBT, At, Box, Long, Short
 from model_check.explore.native.boxes.store import Heap, Rows, numbers_in
+from model_check.explore.native.boxes.sweep import Sighting
 from model_check.explore.native.boxes.worker import EXACT, BoxWorker
 
-MOST_VISITS = 3000
+_EFFORTS = ((50, 24), (400, 8), (5000, 1))
+"""So many boxes, on each of so many paths. A path that is real mostly shows it at once."""
 _PROGRESS = 2
 """A step along the path makes up for so many detours."""
 
@@ -32,6 +34,12 @@ class Visit:
     exit: list[int]
 
 
+def attempts_on(sightings: Sequence[Sighting]) -> Iterator[tuple[Sighting, int]]:
+    """Where to send a scout, and the most boxes that it may visit."""
+    for most, paths in _EFFORTS:
+        yield from ((sighting, most) for sighting in sightings[:paths])
+
+
 class Scout:
     """One attempt. `depths` has each flag that it has seen."""
 
@@ -43,11 +51,11 @@ class Scout:
         self.depths: dict[int, int] = {}
         self._label = functools.cache(self.heap.label)
 
-    def find(self, flag: int) -> Visit | None:
+    def find(self, flag: int, most: int) -> Visit | None:
         """A box with a flag; None if there is none near the path."""
         heap, seen, turns = self.heap, set(), itertools.count(1)
         waiting: list[tuple[int, int, int, Visit | None, list[int]]] = [(0, 0, 0, None, [])]
-        while waiting and len(seen) < MOST_VISITS:
+        while waiting and len(seen) < most:
             cost, _, position, before, step = heapq.heappop(waiting)
             box = box_behind(heap, before.box, step) if before else heap.box_of(self.first)
             visit = Visit(box, before.depth + 1 if before else 0, before, step)

@@ -32,7 +32,7 @@ from model_check.explore.native.boxes.pilot import (
 )
 from model_check.explore.native.boxes.probe import BoxProbe
 from model_check.explore.native.boxes.runs import Unfolding
-from model_check.explore.native.boxes.scout import Scout, Visit
+from model_check.explore.native.boxes.scout import Scout, Visit, attempts_on
 from model_check.explore.native.boxes.store import BoxEngine
 from model_check.explore.native.boxes.sweep import Sighting, Sweep
 from model_check.explore.native.boxes.worker import EXACT
@@ -40,6 +40,8 @@ from model_check.explore.native.searching.engine import PROGRESS_SECONDS
 from model_check.explore.reduction.locality import NotLocal
 from model_check.explore.shortening import shortened
 from spec.language import Protocol
+
+_IN_DOUBT = "only single states can show whether a property fails, or an expression is undefined"
 
 
 class BoxSearch:
@@ -88,7 +90,7 @@ class BoxSearch:
             self.outcome.loose = ()
         self._finish(exact)
         if exact.is_stuck and not self._finds_run():
-            raise NotLocal("a box has an error, or a property that minds a stutter")
+            raise NotLocal(_IN_DOUBT)
 
     def _finish(self, sweep: Sweep) -> None:
         self.sweep = sweep
@@ -107,17 +109,17 @@ class BoxSearch:
         seen = [flag for flag in flags if flag & sweep.flags]
         # The deepest first, because the others may lie on its way.
         for flag in sorted(seen, key=lambda flag: sweep.sightings[flag][0], reverse=True):
-            for sighting in sweep.sightings[flag]:
+            for sighting, most in attempts_on(sweep.sightings[flag]):
                 if flag not in self.real:
-                    self.crew.own.with_room(partial(self._scout, sighting, flag))
+                    self.crew.own.with_room(partial(self._scout, sighting, flag, most))
         while exact.goes_on and not self.real.keys() >= set(seen):
             self._round(exact)
         if exact.flags & VIOLATION:
             raise AuditError("loose boxes lack a violation that exact ones have")
         if exact.is_stuck:
-            raise NotLocal("a box has an error, or a property that minds a stutter")
+            raise NotLocal(_IN_DOUBT)
 
-    def _scout(self, sighting: Sighting, flag: int) -> tuple[Scout, Visit | None]:
+    def _scout(self, sighting: Sighting, flag: int, most: int) -> tuple[Scout, Visit | None]:
         program, left_out = self.engine.program, self.sweep.looseness.permits
         # With their guards, the loose actions are costly. Few flags need them.
         for permit, owned in enumerate(program.locality.joint, 1):
@@ -125,7 +127,7 @@ class BoxSearch:
                 left_out &= ~(1 << permit)
         wanted = self.sweep.flags & ~sum(self.real)
         scout = Scout(self.crew.own, self.sweep.path(sighting), wanted, left_out)
-        visit = scout.find(flag)
+        visit = scout.find(flag, most)
         self.real = scout.depths | self.real
         return scout, visit
 
@@ -133,17 +135,15 @@ class BoxSearch:
         """Whether CPython confirms a violation of the present sweep. It goes to the outcome."""
         worker = self.crew.own
         worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
-        runs = (
-            worker.with_room(partial(self._run_to, s))
-            for s in self.sweep.sightings.get(VIOLATION, ())
-        )
+        attempts = attempts_on(self.sweep.sightings.get(VIOLATION, ()))
+        runs = (worker.with_room(partial(self._run_to, *attempt)) for attempt in attempts)
         run = next((run for run in runs if run is not None), None)
         if run is not None:
             self.outcome.violation = Violation(run.violates, (), run)
         return run is not None
 
-    def _run_to(self, sighting: Sighting) -> Trace | None:
-        scout, visit = self._scout(sighting, VIOLATION)
+    def _run_to(self, sighting: Sighting, most: int) -> Trace | None:
+        scout, visit = self._scout(sighting, VIOLATION, most)
         if visit is None:
             return None
         checks = Checks(self.protocol, self.options.properties, (), self.options.refinement)

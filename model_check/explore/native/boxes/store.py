@@ -8,6 +8,7 @@ import mmap
 import os
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 
 import numpy as np
 import numpy.typing as npt
@@ -262,4 +263,8 @@ def _mapping(size: int) -> mmap.mmap:
     if sys.platform == "win32":
         return mmap.mmap(-1, size)  # Windows sets all of it aside at once
     flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS
-    return mmap.mmap(-1, size, flags=flags | _MAP_NORESERVE * (sys.platform == "linux"))
+    pages = mmap.mmap(-1, size, flags=flags | _MAP_NORESERVE * (sys.platform == "linux"))
+    if sys.platform == "linux":
+        with suppress(OSError):  # a kernel without large pages
+            pages.madvise(mmap.MADV_HUGEPAGE, (8 * Long.END >> 21) + 1 << 21)
+    return pages

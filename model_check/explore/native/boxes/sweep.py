@@ -12,12 +12,13 @@ import numpy as np
 from model_check.explore.native.boxes.crew import Crew
 from model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION, Box
 from model_check.explore.native.boxes.store import Rows
-from model_check.explore.native.boxes.worker import Done, Looseness, Task
+from model_check.explore.native.boxes.worker import EXACT, Done, Looseness, Task
 from model_check.explore.reduction.locality import NotLocal
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
 """A task costs as much as about so many states. If many tasks have fewer, boxes gain nothing."""
-_MOST_SIGHTINGS = 4
+_SIGHTINGS = 12
+"""A loose box may have a flag by mistake. So the scout gets about so many boxes to try."""
 
 
 @dataclass(frozen=True, order=True)
@@ -58,11 +59,15 @@ class Sweep:
         """Do the next round. `look` is as for `Crew.do`."""
         if len(self.kept) > MANY_TASKS and self.states < FEWEST_STATES * len(self.kept):
             raise NotLocal("most states differ in variables that belong to no node")
-        wanted = sum(self.crew.engine.program.witness_flags.values()) & ~self.flags
+        enough = 1 if self.looseness == EXACT else _SIGHTINGS
+        witnesses = self.crew.engine.program.witness_flags.values()
+        wanted = sum(flag for flag in witnesses if len(self.sightings.get(flag, ())) < enough)
         values, tasks = sorted(self._waiting), []
         for number, shared in enumerate(values, len(self.kept)):
             earlier = self.uncovered(shared)
-            rows = np.concatenate([*earlier, *self._waiting.pop(shared)])
+            rows = np.concatenate(self._waiting.pop(shared))
+            rows = rows[np.argsort(rows[:, Box.DEPTH], kind="stable")]
+            rows = np.concatenate([*earlier, rows])
             tasks.append(Task(number, self.looseness, wanted, sum(map(len, earlier)), rows))
         results = self.crew.do(tasks, look)
         for shared, done in zip(values, results, strict=True):
@@ -104,7 +109,7 @@ class Sweep:
         for bit in np.flatnonzero(counts).tolist():
             self.flags |= 1 << bit
             known = self.sightings[1 << bit]
-            if len(known) < _MOST_SIGHTINGS:
+            if len(known) < _SIGHTINGS:
                 firsts = ((done, int(done.first_box[bit])) for done in results if done.counts[bit])
                 new = (Sighting(int(d.kept[box, Box.DEPTH]), d.number, box) for d, box in firsts)
-                known += sorted(new)[:_MOST_SIGHTINGS]
+                known += sorted(new)[:_SIGHTINGS]

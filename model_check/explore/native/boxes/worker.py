@@ -46,7 +46,7 @@ class Task:
     number: int
     looseness: Looseness
     wanted: int
-    """The flags of the witnesses that no earlier round has seen."""
+    """The flags of the witnesses that are still looked for."""
     earlier: int
     rows: Rows
 

@@ -125,7 +125,7 @@ def rename_label(H, label, order):
 def find_holder(H, rows, single):
     """For the audit: make `Short.OFFER` a box among some rows that covers a box of one state.
 
-    Returns the order that renames the state, or -1. The search's own test has no part in this.
+    Returns the order that renames the state, or -1. The index has no part in this.
     """
     orders = orders_of(H, H[single + Box.SHARED])
     for number in range(rows.size // (Box.SETS + H[At.NODES])):
@@ -147,7 +147,6 @@ def holds_state(H, single, order):
         if at == end_of(H, members):
             return False
     rename_box(H, single, order)
-    copy_words(H, Short.IMAGE, H, Short.TURNED + Box.MESSAGES, H[At.CAPACITY])
     copy_words(H, Short.TURNED + Box.MESSAGES, H, Short.OFFER + Box.MESSAGES, H[At.CAPACITY])
     H[Short.TURNED + Box.KNOWN] = 0
-    return has_messages(H, Short.TURNED, Short.IMAGE)
+    return has_messages(H, Short.TURNED, single + Box.MESSAGES, order)

@@ -59,10 +59,10 @@ class Arena:
 
 
 class Vector:
-    """An array that grows, and then moves. The last three are the vectors of a task."""
+    """An array that grows, and then moves. The second line has the vectors of a task."""
 
     START, COUNT, ROOM, SIZE = range(4)
-    BOXES, KEPT, SENT = 72, 76, 80
+    BOXES, BLOCKS, SHELVES, KEPT, SENT = range(72, 92, 4)
 
 
 class Table:
@@ -78,7 +78,7 @@ class Short:
     """Room for a few hundred words. No function is recursive, so each use has a fixed place."""
 
     KEY, ROW, AFTER, MASKED, ORIGINAL, RENAMED, SINGLE, ANSWERS = range(520, 9 * 520, 520)
-    LOOSE, LIVE, UNSURE, RECEIVED, THERE, SENDS, IMAGE, TRIES = range(9 * 520, 17 * 520, 520)
+    LOOSE, LIVE, RECEIVED, THERE, SENDS, IMAGE, TRIES = range(10 * 520, 17 * 520, 520)
     OFFER, TURNED, PART, CHOSEN, CULPRIT, FIRST_BOX, COUNTS, NEW = range(17 * 520, 25 * 520, 520)
     SENT_BY = 25 * 520
     """For each node: the messages that it has ever sent."""
@@ -90,12 +90,9 @@ _LONG = MOST_ITEMS + 520
 class Long:
     """Room for lists of MOST_ITEMS words. Like a record, a list has its `Item.COUNT`."""
 
-    MESSAGES, WORDS, LABEL, MEMBERS, ROOTS, VISIBLE, LABELS, TARGETS = range(
-        _LONG, 9 * _LONG, _LONG
-    )
-    TRANSITIONS, MAPPED, WAYS, JOINT, NEXT, SUCCESSORS, OFFSETS, FLAGS, CATALOGS, END = range(
-        9 * _LONG, 19 * _LONG, _LONG
-    )
+    MESSAGES, WORDS, LABEL, MEMBERS, ROOTS, VISIBLE, LABELS = range(_LONG, 8 * _LONG, _LONG)
+    TARGETS, TRANSITIONS, MAPPED, WAYS, JOINT, NEXT, TIGHT = range(8 * _LONG, 15 * _LONG, _LONG)
+    SUCCESSORS, OFFSETS, FLAGS, CATALOGS, ZEROS, END = range(15 * _LONG, 21 * _LONG, _LONG)
 
 
 class Item:
@@ -193,9 +190,10 @@ class Box:
 
     The box came from box PARENT of task SOURCE, by a step with LABEL and then the renaming ORDER.
     In a heap, its shadow follows its MESSAGES, and is right while KNOWN messages are known.
+    None of the first COMPARED boxes of its task covers it.
     """
 
     SOURCE, PARENT, ORDER, DEPTH, IS_COVERED, SHARED, LABEL, DIALECT, MAIL, SETS = range(10)
-    KNOWN = MAIL
+    COMPARED, KNOWN = DIALECT, MAIL
     CLOSURES = SETS + MOST_NODES
     MESSAGES = CLOSURES + MOST_NODES

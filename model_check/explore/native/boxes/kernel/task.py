@@ -78,7 +78,7 @@ def offer(H):
     """Saturate, check and keep the box `Short.OFFER`, unless it is covered."""
     H[At.OFFERS] += 1
     shade(H, Short.OFFER)
-    if is_covered(H, Short.OFFER):
+    if is_covered(H, Short.OFFER, 0):
         return
     saturate(H, Short.OFFER)
     if H[At.TROUBLE]:
@@ -105,9 +105,10 @@ def note(H, number, flags):
 def expand(H, number, outwards):
     """Follow those exits of a new box that change the shared value, or those that keep it."""
     box = box_at(H, H[At.EARLIER] + number)
-    if H[box + Box.IS_COVERED] or is_covered(H, box):
+    if H[box + Box.IS_COVERED] or is_covered(H, box, H[box + Box.COMPARED]):
         H[box + Box.IS_COVERED] = True
         return
+    H[box + Box.COMPARED] = H[Vector.BOXES + Vector.COUNT]
     flags = list_exits(H, box)
     if not outwards:
         note(H, number, flags)

@@ -295,10 +295,15 @@ def local_image(H, local, order):
     """A renamed local state."""
     if order == 0:
         return local
+    images = H[local + Item.IMAGES]
+    return (images and H[images + order]) or new_image(H, local, order)
+
+
+def new_image(H, local, order):
+    """The rare case stands apart, so that `local_image` is short enough to be inlined."""
     image = slot_in(H, local + Item.IMAGES, H[At.ORDERS], order)
-    if H[image] == 0:
-        ask(H, Question.RENAME, local, 0, order)
-        H[image] = local_of(H, Short.RENAMED, node_image(H, node_of(H, local), order))
+    ask(H, Question.RENAME, local, 0, order)
+    H[image] = local_of(H, Short.RENAMED, node_image(H, node_of(H, local), order))
     return H[image]
 
 
