@@ -1,7 +1,9 @@
 """`python -m benchmarks.against_release [CHECKOUT] [--rows ROW ...]`: searches with reductions.
 
-CHECKOUT is a folder with b66f991, as `git worktree add` makes one. It is not changed. With it, the
+CHECKOUT is a folder with 195e72b9, as `git worktree add` makes one. It is not changed. With it, the
 ratios to that release are printed, too. Without it, this checkout stands on both sides.
+
+`--rows` also has `summit`, `ray` and `unreduced`, which need minutes, the extra `ray`, and Spin.
 
 Short runs are repeated, and give their median. The gain of a second worker varies much between
 runs: both cores stay busy, but the same search costs more processor time.
@@ -16,8 +18,9 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
+from importlib import import_module
 from pathlib import Path
 
 from benchmarks import explorers
@@ -32,9 +35,10 @@ from benchmarks.page import (
     publish,
     table,
 )
+from spec.language import IonianError
 
 GIGABYTE = 10**9
-FIGURE_8 = "--terms 4 --index 1 --without commit-only-entries-of-the-current-term"
+MEMBERS = "deployed-raft --members 1"
 _PAGE = """\
 ## Searches with reductions
 
@@ -66,6 +70,7 @@ class Ratio:
     beside: str
     theirs: Run
     most: float
+    most_memory: float = 4 * GIGABYTE
 
     @property
     def row(self) -> Row:
@@ -84,8 +89,11 @@ class Ratio:
     @property
     def target(self) -> Row:
         """The row of the targets."""
-        met = self.ours.seconds <= self.most * self.theirs.seconds and self.ours.memory < GIGABYTE
-        return f"{self.work}: {_times(self.most)}", self.row[-1], "met" if met else "**not met**"
+        wanted, found = _times(self.most), self.row[-1]
+        met = self.ours.seconds <= self.most * self.theirs.seconds
+        if self.ours.memory >= self.most_memory:
+            met, wanted = False, f"{wanted}, under {self.most_memory / 1e6:,.0f} MB"
+        return f"{self.work}: {wanted}", found, "met" if met else "**not met**"
 
 
 def _times(ratio: float) -> str:
@@ -120,9 +128,15 @@ class Release:
         call(command, words, folder=self.checkout, ends=(status,), **settings | environment)
         return Run(time.perf_counter() - began)
 
-    def search(self, words: str, status: int = 0, workers: int = 1) -> Run:
+    def cold(self, words: str) -> Run:
+        """A command with an empty cache."""
+        return self.command(words, IONIAN_CACHE_DIR=tempfile.mkdtemp(dir=self.folder))
+
+    def search(self, words: str, status: int = 0, workers: int = 1, **environment: str) -> Run:
         """The search of a command, as the command has timed it."""
-        self.command(f"{words} --workers {workers}", status, IONIAN_PROGRAM="optimized")
+        self.command(
+            f"{words} --workers {workers}", status, IONIAN_PROGRAM="optimized", **environment
+        )
         found = json.loads((self.folder / "report.json").read_text(encoding="utf-8"))
         return Run(found["seconds"], found["distinct_states"], found["memory"])
 
@@ -134,69 +148,93 @@ class Comparison:
         self.old, self.new = Release(checkout, folder), Release(ROOT, folder)
 
     @cached_property
-    def _old_cold(self) -> Run:
-        return self.old.command("raft")
+    def _unit(self) -> Run:
+        """The release's search of Raft 3/3/2, which most targets refer to."""
+        return self.old.search("raft --terms 3")
 
     @cached_property
-    def _old_search(self) -> Run:
-        _ = self._old_cold  # while the cache is still empty
-        return _median([self.old.search("raft") for _ in range(2)])
+    def _four_terms(self) -> Run:
+        return self.new.search("raft --terms 4")
 
-    def _raft(self, work: str, ours: Run, most: float) -> Ratio:
-        return Ratio(f"{work}, search", ours, "b66f991, Raft 3/2/2", self._old_search, most)
+    def _in_units(self, work: str, ours: Run, most: float) -> Ratio:
+        return Ratio(f"{work}, search", ours, "195e72b9, Raft 3/3/2", self._unit, most)
 
-    def raft(self) -> Iterator[Ratio]:
-        """The default scope."""
-        yield self._raft("Raft 3/2/2", _median([self.new.search("raft") for _ in range(3)]), 1 / 10)
-        pairs = [(self.new.command("raft"), self.old.command("raft")) for _ in range(3)]
+    def _paxos(self, ballots: int) -> Ratio:
+        ours, theirs = (side.search(f"paxos --ballots {ballots}") for side in (self.new, self.old))
+        _demand_equal(ours, theirs)
+        return Ratio(f"Paxos 3/{ballots}/2, search without reductions", ours, "195e72b9", theirs, 1)
+
+    def first_run(self) -> Iterator[Ratio]:
+        """The default scope, with an empty cache."""
+        pairs = [(self.new.cold("raft"), self.old.cold("raft")) for _ in range(3)]
         ours, theirs = map(_median, zip(*pairs, strict=True))
-        yield Ratio("`check raft`, warm command", ours, "b66f991", theirs, 1 / 2)
-
-    def five_nodes(self) -> Iterator[Ratio]:
-        """Raft with five nodes."""
-        yield self._raft("Raft 5/2/1", self.new.search("raft --nodes 5 --index 1"), 4)
-
-    def figure_8(self) -> Iterator[Ratio]:
-        """The violation, without constraints."""
-        yield self._raft("Figure 8 at 3/4/1", self.new.search(f"raft {FIGURE_8}", status=1), 4)
-
-    def three_terms(self) -> Iterator[Ratio]:
-        """Raft with three terms and two entries."""
-        yield self._raft("Raft 3/3/2", self.new.search("raft --terms 3"), 8)
+        yield Ratio("`check raft`, cold command", ours, "195e72b9", theirs, 0.55)
 
     def thorough(self) -> Iterator[Ratio]:
-        """The ladder of scopes."""
-        ours = self.new.command("raft --thorough", IONIAN_CACHE_DIR=str(self.new.folder / "empty"))
-        work = "`check raft --thorough`, cold command"
-        yield Ratio(work, ours, "b66f991, cold `check raft`", self._old_cold, 20)
+        """The ladder of scopes. That of the release lacks the three largest."""
+        ours, theirs = (side.cold("raft --thorough") for side in (self.new, self.old))
+        yield Ratio("`check raft --thorough`, cold command", ours, "195e72b9", theirs, 2)
 
-    def symmetry(self, depth: int = 18) -> Iterator[Ratio]:
-        """Paxos with five acceptors, up to a depth."""
-        words = f"paxos --acceptors 5 --symmetry --max-depth {depth}"
-        ours, theirs = self.new.search(words), self.old.search(words)
-        _demand_equal(ours, theirs)
-        yield Ratio(
-            f"Paxos 5/3/2, symmetry, search to depth {depth}", ours, "b66f991", theirs, 1 / 15
+    def raft(self) -> Iterator[Ratio]:
+        """The largest scopes that the release finishes in seconds."""
+        five = "raft --nodes 5 --index 1"
+        for scope, words in (("3/3/2", "raft --terms 3"), ("5/2/1", five)):
+            theirs = self.old.search(five) if words == five else self._unit
+            ours = _median([self.new.search(words) for _ in range(4)][1:])  # the first one compiles
+            yield Ratio(f"Raft {scope}, search", ours, "195e72b9", theirs, 0.1, theirs.memory / 3)
+
+    def larger(self) -> Iterator[Ratio]:
+        """The largest scopes of the ladder."""
+        yield self._in_units("Raft 5/2/2", self.new.search("raft --nodes 5"), 1)
+        yield self._in_units("Raft 3/3/3", self.new.search("raft --terms 3 --index 3"), 1.5)
+        yield self._in_units("Raft 3/4/2", self._four_terms, 3)
+
+    def workers(self) -> Iterator[Ratio]:
+        """Two threads beside one."""
+        two = self.new.search("raft --terms 4", workers=2)
+        _demand_equal(self._four_terms, two)
+        yield Ratio("Raft 3/4/2, search with 2 workers", two, "1 worker", self._four_terms, 1 / 1.6)
+
+    def ray(self) -> Iterator[Ratio]:
+        """Two simulated machines of one processor each, on the loopback address."""
+        try:
+            import_module("model_check.explore.parts.on_ray")  # it chooses that address
+        except IonianError as missing:
+            raise BenchmarkError(str(missing)) from None
+        machine = {"num_cpus": 1, "object_store_memory": 500 << 20}
+        one, cluster = self._four_terms, import_module("ray.cluster_utils").Cluster()
+        # The workers get their cache and their mode from their machine.
+        machine["env_vars"] = {"IONIAN_CACHE_DIR": self.new.cache, "IONIAN_PROGRAM": "optimized"}
+        try:
+            cluster.add_node(**machine, include_dashboard=False)
+            cluster.add_node(**machine)
+            two = self.new.search("raft --terms 4 --on ray", RAY_ADDRESS=cluster.address)
+        finally:
+            cluster.shutdown()
+        _demand_equal(one, two)
+        yield Ratio("Raft 3/4/2, search on 2 simulated machines", two, "1 worker", one, 1 / 1.2)
+
+    def members(self) -> Iterator[Ratio]:
+        """Changes of members."""
+        yield self._in_units("Members 3/2/1", self.new.search(MEMBERS), 1)
+        yield self._in_units("Members 4/2/1", self.new.search(f"{MEMBERS} --nodes 4"), 6)
+
+    def summit(self) -> Iterator[Ratio]:
+        """Five nodes with three terms."""
+        yield self._in_units(
+            "Raft 5/3/1", self.new.search("raft --nodes 5 --terms 3 --index 1"), 20
         )
 
-    def whole_symmetry(self) -> Iterator[Ratio]:
-        """The same to its end, for which b66f991 needs minutes."""
-        return self.symmetry(36)
-
     def unreduced(self) -> Iterator[Ratio]:
-        """Paxos with four ballots: two workers beside one, and one beside Spin."""
-        pairs = [
-            [self.new.search("paxos --ballots 4", workers=n) for n in (1, 2)] for _ in range(2)
-        ]
-        one, two = map(_median, zip(*pairs, strict=True))
-        _demand_equal(one, two)
-        yield Ratio("Paxos 3/4/2, search with 2 workers", two, "1 worker", one, 1 / 1.6)
+        """Paxos with four ballots, beside the release and beside Spin."""
+        yield (paxos := self._paxos(ballots=4))
+        one = paxos.ours
         if missing := explorers.spin_missing():
             raise BenchmarkError(missing)
         space = explorers.Space("paxos", {"acceptor": 3, "ballot": 4, "value": 2})
         best = min(explorers.spin(space), key=lambda found: found.median)
         _demand_equal(one, spin := Run(best.median, best.states))
-        yield Ratio("Paxos 3/4/2, search", one, best.explorer, spin, 1 / 2)
+        yield replace(paxos, beside=best.explorer, theirs=spin, most=1 / 2)
 
 
 def _demand_equal(one: Run, other: Run) -> None:
@@ -215,14 +253,14 @@ def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool
     with tempfile.TemporaryDirectory() as folder:
         comparison = Comparison(checkout, Path(folder))
         if quick:
-            ratios += comparison.symmetry(depth=6)
+            ratios += [comparison._paxos(ballots=2)]
         for name in () if quick else rows:
             found.attempt(name, lambda name=name: ratios.extend(ROWS[name](comparison)))
     if checkout != ROOT:
-        header = ["work", "states", "memory", "s", "beside", "ratio"]
+        header = ["work", "kept", "memory", "s", "beside", "ratio"]
         print(table(header, (ratio.row for ratio in ratios)), end="\n\n")
         print_targets(ratio.target for ratio in ratios)
-    figures = table(["work", "s", "memory"], (ratio.figures for ratio in ratios))
+    figures = table(["work", "s", "memory"], dict.fromkeys(ratio.figures for ratio in ratios))
     return found.page(_PAGE, {}, rows=figures), found.failed
 
 
@@ -230,12 +268,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Read the command line. `--quick` and `--write` are as for the other benchmarks."""
     parser = argparse.ArgumentParser(description=__doc__, epilog="Also: --quick, or --write.")
     parser.add_argument("checkout", type=Path, nargs="?", default=ROOT, metavar="CHECKOUT")
-    usual = [name for name in ROWS if name not in ("whole-symmetry", "unreduced")]
+    usual = [name for name in ROWS if name not in ("summit", "ray", "unreduced")]
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=usual)
     asked, others = parser.parse_known_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():
-        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR b66f991`")
+        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR 195e72b9`")
     return publish(PERFORMANCE, lambda quick: measure(checkout, asked.rows, quick), others)
 
 

@@ -9,7 +9,8 @@ order, then each state's steps in the order of `Protocol.successors`. Both count
 and report the first violation in this order, after its level is finished. So every figure of a run
 (counts, depth, coverage, witnesses, the counterexample) is the same in both, for any number of
 workers. Tests compare them on the shipped protocols and on random ones. A search with covering has
-its own order, and only the native explorer has it (`native/covering`).
+its own order, and only the native explorer has it (`native/covering`). The same goes for the search
+over boxes (`native/boxes`).
 
 **Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. HOLDS rests on
 the explorer: on the generated code, and on no two states sharing a 64-bit fingerprint. The
@@ -49,6 +50,7 @@ Also in this folder:
 - `fewer_actions.py`: searches with only some actions.
 - `search_caveats.py`: what a search never reached or left out.
 - `removals.py`: whether the removed rules are necessary.
+- `shortening.py`: takes needless steps out of a counterexample.
 - `cost.py`: estimates the work of one state.
 - `distinct_values.py`: makes counterexamples easier to read.
 - `time_limit.py`: makes `--max-time` bind where a search cannot look at the clock.

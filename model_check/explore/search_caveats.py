@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from model_check.explore.result import Result
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
+_MOST_NAMED = 10
 _LIVENESS_NEEDS = "liveness needs a search without --max-depth, --constraint and --from"
 
 
@@ -159,7 +160,9 @@ def _untested_rules(ladder: Ladder, result: Result) -> str:
     is_rung = any(rung.scope == result.origin.scope for rung in earlier)
     rules = "rule" if len(result.untested_rules) == 1 else "rules"
     names = ladder.written(result.untested_rules)
-    return f"this scope {'cannot' if is_rung else 'may not'} test the {rules} {names}"
+    count = len(result.untested_rules)
+    which = f"the {rules} {names}" if count <= _MOST_NAMED else f"{count} of the spec's rules"
+    return f"this scope {'cannot' if is_rung else 'may not'} test {which}"
 
 
 def _how_to_see_deadlocks(ladder: Ladder, result: Result) -> str:

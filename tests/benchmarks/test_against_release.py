@@ -13,7 +13,7 @@ def test_a_target_needs_time_and_memory():
         return Ratio("work", Run(seconds, 1, memory), "old", Run(3.0), 1 / 10).target[1:]
 
     assert target(0.25, 10**8) == ("12.00 times as fast", "met")
-    assert target(0.25, 10**9) == ("12.00 times as fast", "**not met**")
+    assert target(0.25, 4 * 10**9) == ("12.00 times as fast", "**not met**")
     assert target(6.0, 10**8) == ("2.00 times as long", "**not met**")
 
 
@@ -34,4 +34,4 @@ def test_a_folder_that_is_no_checkout(tmp_path, capsys):
 @pytest.mark.long
 def test_a_quick_try(capsys):
     assert main([str(ROOT), "--quick"]) == 0
-    assert "| Paxos 5/3/2, symmetry, search to depth 6 | " in capsys.readouterr().out
+    assert "| Paxos 3/2/2, search without reductions | " in capsys.readouterr().out

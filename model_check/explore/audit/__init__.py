@@ -8,6 +8,7 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 - `compiled.py`: compares that with what the machine code of the search says
   (`native/searching/probe.py`).
 - `covering.py`: checks the covers that a search with covering names (`native/covering/probe.py`).
+  The search over boxes uses it too (`native/boxes/probe.py`).
 - `search.py`: runs the next two parts after a search of any engine.
 - `reductions.py`: tests what symmetry and `--eager` assume.
 - `walks.py`: the same comparison for the steps of random walks.

@@ -34,6 +34,8 @@ one differs only by having more messages. It also accepts guards that ask for me
 (`monotone.py`); a leading `any(...)` counts as a receipt. Its tables of dead messages are cached
 (`cached_tables.py`).
 
+**Boxes** build on covering (`../native/boxes/`). `locality.py` finds whether a spec allows them.
+
 **Counterexamples** are real. CPython takes the same steps again, with all messages. But they may
 send more than they need, so only a search without `--eager` promises the shortest one. A depth
 limit cannot be combined with it, because messages sent first count as steps.

@@ -9,7 +9,9 @@ from ionian.cli.main import run
 from model_check.explore.ladder import Ladder
 from model_check.explore.rule_removal import experiments_for, with_covering
 from model_check.explore.thorough import climb
+from spec.deployed_raft import DeployedRaft
 from spec.language import Scope
+from spec.multi_paxos import MultiPaxos
 from spec.paxos import Paxos
 from spec.raft import Raft
 
@@ -52,12 +54,13 @@ class Room(Protocol):
 
 def claims():
     """Each rule shows on its rung, and on no earlier one."""
-    for spec in (Paxos, Raft):
+    for spec in (Paxos, Raft, MultiPaxos, DeployedRaft):
         rungs = Ladder.of(spec).rungs
         for number, rung in enumerate(rungs):
             for rule in (rule for later in rungs[number:] for rule in later.shows):
                 verdict = "violated" if rule in rung.shows else "holds"
                 is_dear = spec is Raft and (number > 1 or rule not in rung.shows[:1])
+                is_dear |= spec in (MultiPaxos, DeployedRaft)
                 marks = [pytest.mark.long] * is_dear
                 name = f"{spec.__name__}-{number}-{rule}"
                 yield pytest.param(spec, rung.scope, rule, verdict, marks=marks, id=name)
@@ -66,7 +69,7 @@ def claims():
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "scope", "rule", "verdict"), list(claims()))
 def test_a_shipped_ladder_tells_the_truth(spec, scope, rule, verdict):
-    found = check(spec(scope, without=(rule,)), symmetry=True, cover=spec is Raft)
+    found = check(spec(scope, without=(rule,)), symmetry=True, boxes=issubclass(spec, Raft))
     assert (found.verdict, rule in found.untested_rules) == (verdict, verdict == "holds")
 
 
@@ -78,10 +81,15 @@ def test_a_shipped_ladder_has_every_rule_and_five_nodes(spec, voters):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("spec", ["paxos", "raft"])
+@pytest.mark.parametrize("spec", ["paxos", "raft", "multi-paxos", "deployed-raft"])
 def test_a_shipped_spec_holds_on_its_ladder(spec, capsys):
     assert run(["check", spec, "--thorough"]) == 0
     assert "never reached" not in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.parametrize("spec", [MultiPaxos, DeployedRaft])
+def test_a_ladder_has_the_rules_behind_switches_too(spec):
+    assert Ladder.of(spec).on_no_rung == ()
 
 
 def test_figure_8_gets_four_terms_and_no_constraints():
@@ -195,5 +203,5 @@ def test_a_ladder_is_inherited_with_the_default_scope(load_spec):
 
 def test_without_a_ladder_a_removed_rule_leads_to_break(capsys):
     small = ["--nodes", "1", "--engine", "interpreter", "--no-eager", "--max-depth", "2"]
-    assert run(["check", "deployed-raft", *small, "--without", "commit only"]) == 0
-    assert "next: ionian break deployed-raft --rule" in capsys.readouterr().out
+    assert run(["check", "any-raft", *small, "--without", "commit only"]) == 0
+    assert "next: ionian break any-raft --rule" in capsys.readouterr().out

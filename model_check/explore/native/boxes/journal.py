@@ -5,7 +5,7 @@ taking a result from here in place of doing its task. Seals, locks and checksums
 `../storing/saved.py`. A checkpoint has three files:
 
     *.pages    for each page of a catalog: its dialect, its length and its words
-    *.tasks    for each task: seven numbers, then the counts and first boxes of the flags
+    *.tasks    for each task: eight numbers, then the counts and first boxes of the flags
     *.boxes    for each task: the rows that it has kept, then those that it has sent
 """
 
@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from dataclasses import astuple, replace
 
 import numpy as np
 
@@ -30,7 +30,7 @@ from model_check.explore.spec_digest import spec_digest
 FORMAT = "boxes 1"
 """Changes whenever these files, rows, flags, hashes or the numbers of tasks change."""
 SECONDS = 10.0
-_TASK_WORDS = 7 + 2 * 64
+_TASK_WORDS = 8 + 2 * 64
 
 
 def has_boxes(save: Save) -> bool:
@@ -110,13 +110,13 @@ class Journal:
         for tasks, boxes in zip(*map(self.checkpoints.files, ("tasks", "boxes")), strict=True):
             rows = np.fromfile(boxes.path, np.int32, boxes.count).reshape(-1, Box.SETS + nodes)
             for words in np.fromfile(tasks.path, np.int64, tasks.count).reshape(-1, _TASK_WORDS):
-                number, kinds, permits, offers, states, new, leaving = words[:7].tolist()
-                counts, first_box = np.split(words[7:], 2)
+                number, kinds, permits, beam, offers, states, new, leaving = words[:8].tolist()
+                counts, first_box = np.split(words[8:], 2)
                 kept, sent, rows = np.split(rows, [new, new + leaving])
-                looseness = Looseness(kinds, permits)
+                looseness = Looseness(kinds, permits, beam)
                 yield Done(number, looseness, offers, states, counts, first_box, kept, sent)
 
 
 def _figures(done: Done) -> Words:
-    head = [done.number, done.looseness.kinds, done.looseness.permits, done.offers, done.states]
+    head = [done.number, *astuple(done.looseness), done.offers, done.states]
     return np.concatenate([[*head, len(done.kept), len(done.sent)], done.counts, done.first_box])

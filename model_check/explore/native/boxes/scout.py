@@ -9,17 +9,14 @@ from __future__ import annotations
 import functools
 import heapq
 import itertools
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from model_check.explore.native.boxes.kernel.commands import Command
 from model_check.explore.native.boxes.kernel.records import DOUBT, At, Box, Long, Short
 from model_check.explore.native.boxes.store import Heap, Rows, numbers_in
-from model_check.explore.native.boxes.sweep import Sighting
 from model_check.explore.native.boxes.worker import EXACT, BoxWorker
 
-_EFFORTS = ((50, 24), (400, 8), (5000, 1))
-"""So many boxes, on each of so many paths. A path that is real mostly shows it at once."""
 _PROGRESS = 2
 """A step along the path makes up for so many detours."""
 
@@ -32,12 +29,6 @@ class Visit:
     depth: int
     before: Visit | None
     exit: list[int]
-
-
-def attempts_on(sightings: Sequence[Sighting]) -> Iterator[tuple[Sighting, int]]:
-    """Where to send a scout, and the most boxes that it may visit."""
-    for most, paths in _EFFORTS:
-        yield from ((sighting, most) for sighting in sightings[:paths])
 
 
 class Scout:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import time
 from collections.abc import Sequence
 from contextlib import closing, nullcontext
@@ -32,15 +33,17 @@ from model_check.explore.native.boxes.pilot import (
 )
 from model_check.explore.native.boxes.probe import BoxProbe
 from model_check.explore.native.boxes.runs import Unfolding
-from model_check.explore.native.boxes.scout import Scout, Visit, attempts_on
+from model_check.explore.native.boxes.scout import Scout, Visit
 from model_check.explore.native.boxes.store import BoxEngine
 from model_check.explore.native.boxes.sweep import Sighting, Sweep
-from model_check.explore.native.boxes.worker import EXACT
+from model_check.explore.native.boxes.worker import EXACT, Looseness
 from model_check.explore.native.searching.engine import PROGRESS_SECONDS
 from model_check.explore.reduction.locality import NotLocal
 from model_check.explore.shortening import shortened
 from spec.language import Protocol
 
+_EFFORTS = (50, 500, 5000)
+"""The most boxes of a scout, in one attempt after the other. A real path mostly needs few."""
 _IN_DOUBT = "only single states can show whether a property fails, or an expression is undefined"
 
 
@@ -52,12 +55,12 @@ class BoxSearch:
         self.protocol, self.options, self.hire = protocol, options, hire
         self.engine = BoxEngine(protocol, options)
         self.pilot = pilot_of(protocol, options)
-        self.outcome = Outcome(exact=True, boxes=True)
-        self.real: dict[int, int] = {}
-        """The flags that an exact box has shown, with the depth of each."""
 
     def run(self, loose: Sequence[str] | None = None) -> Outcome:
         """Search until a verdict or a limit. `loose` replaces the choice of the pilot."""
+        self.outcome = Outcome(exact=True, boxes=True)
+        self.real: dict[int, int] = {}
+        """The flags that an exact box has shown, with the depth of each."""
         out, save = self.outcome, self.options.save
         with closing(Journal(self.engine, save)) if save else nullcontext() as self.journal:
             self.crew = Crew(self.engine, self.journal, self.hire)
@@ -99,24 +102,30 @@ class BoxSearch:
 
     def _round(self, sweep: Sweep) -> None:
         sweep.round(partial(self._look, sweep))
-        if sweep.looseness == EXACT:
+        if not sweep.looseness.adds_states:
             self.real = {flag: seen[0].depth for flag, seen in sweep.sightings.items()} | self.real
 
     def _confirm_flags(self, exact: Sweep) -> None:
         """Find an exact box for each witness and action of a loose sweep, or show that none is."""
         program, sweep = self.engine.program, self.sweep
         flags = [*program.witness_flags.values(), *program.action_flags.values()]
-        seen = [flag for flag in flags if flag & sweep.flags]
         # The deepest first, because the others may lie on its way.
-        for flag in sorted(seen, key=lambda flag: sweep.sightings[flag][0], reverse=True):
-            for sighting, most in attempts_on(sweep.sightings[flag]):
-                if flag not in self.real:
-                    self.crew.own.with_room(partial(self._scout, sighting, flag, most))
-        while exact.goes_on and not self.real.keys() >= set(seen):
-            self._round(exact)
-        if exact.flags & VIOLATION:
+        seen = sorted(sweep.sightings.keys() & flags, key=lambda f: (sweep.sightings[f][0], f))
+        for most in _EFFORTS[:2]:
+            for flag in reversed(seen):
+                for sighting in sweep.sightings[flag]:
+                    if flag not in self.real:
+                        self.crew.own.with_room(partial(self._scout, sighting, flag, most))
+            self._look_for(seen, Sweep(self.crew, Looseness(beam=4 * most)))
+        self._look_for(seen, exact)
+
+    def _look_for(self, flags: list[int], sweep: Sweep) -> None:
+        """Go on with a sweep of exact boxes, until all of some flags are real."""
+        while sweep.goes_on and not self.real.keys() >= set(flags):
+            self._round(sweep)
+        if VIOLATION in self.real:
             raise AuditError("loose boxes lack a violation that exact ones have")
-        if exact.is_stuck:
+        if sweep.is_stuck:
             raise NotLocal(_IN_DOUBT)
 
     def _scout(self, sighting: Sighting, flag: int, most: int) -> tuple[Scout, Visit | None]:
@@ -135,8 +144,8 @@ class BoxSearch:
         """Whether CPython confirms a violation of the present sweep. It goes to the outcome."""
         worker = self.crew.own
         worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
-        attempts = attempts_on(self.sweep.sightings.get(VIOLATION, ()))
-        runs = (worker.with_room(partial(self._run_to, *attempt)) for attempt in attempts)
+        attempts = itertools.product(_EFFORTS, self.sweep.sightings.get(VIOLATION, ()))
+        runs = (worker.with_room(partial(self._run_to, at, most)) for most, at in attempts)
         run = next((run for run in runs if run is not None), None)
         if run is not None:
             self.outcome.violation = Violation(run.violates, (), run)

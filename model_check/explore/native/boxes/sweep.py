@@ -12,12 +12,12 @@ import numpy as np
 from model_check.explore.native.boxes.crew import Crew
 from model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION, Box
 from model_check.explore.native.boxes.store import Rows
-from model_check.explore.native.boxes.worker import EXACT, Done, Looseness, Task
+from model_check.explore.native.boxes.worker import Done, Looseness, Task
 from model_check.explore.reduction.locality import NotLocal
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
 """A task costs as much as about so many states. If many tasks have fewer, boxes gain nothing."""
-_SIGHTINGS = 12
+_SIGHTINGS = 4
 """A loose box may have a flag by mistake. So the scout gets about so many boxes to try."""
 
 
@@ -57,18 +57,20 @@ class Sweep:
 
     def round(self, look: Callable[[int, int], None]) -> None:
         """Do the next round. `look` is as for `Crew.do`."""
-        if len(self.kept) > MANY_TASKS and self.states < FEWEST_STATES * len(self.kept):
+        is_thin = len(self.kept) > MANY_TASKS and self.states < FEWEST_STATES * len(self.kept)
+        if is_thin and not self.looseness.beam:
             raise NotLocal("most states differ in variables that belong to no node")
-        enough = 1 if self.looseness == EXACT else _SIGHTINGS
-        witnesses = self.crew.engine.program.witness_flags.values()
-        wanted = sum(flag for flag in witnesses if len(self.sightings.get(flag, ())) < enough)
-        values, tasks = sorted(self._waiting), []
+        wanted = sum(self.crew.engine.program.witness_flags.values()) & ~self.flags
+        beam, tasks = self.looseness.beam, []
+        # A beam leaves room for the steps after its rows.
+        values, most_rows = sorted(self._waiting)[: beam or None], beam // 8 or None
         for number, shared in enumerate(values, len(self.kept)):
-            earlier = self.uncovered(shared)
-            rows = np.concatenate(self._waiting.pop(shared))
-            rows = rows[np.argsort(rows[:, Box.DEPTH], kind="stable")]
-            rows = np.concatenate([*earlier, rows])
-            tasks.append(Task(number, self.looseness, wanted, sum(map(len, earlier)), rows))
+            earlier, given = self.uncovered(shared), np.concatenate(self._waiting.pop(shared))
+            # Shallow boxes cover more, and give shorter runs.
+            given = given[np.argsort(given[:, Box.DEPTH], kind="stable")[:most_rows]]
+            rows = np.concatenate([*earlier, given])
+            tasks.append(Task(number, self.looseness, wanted, len(rows) - len(given), rows))
+        self._waiting.clear()
         results = self.crew.do(tasks, look)
         for shared, done in zip(values, results, strict=True):
             self.tasks_of[shared].append(done.number)

@@ -12,6 +12,7 @@ import numpy as np
 
 from model_check.explore import memory
 from model_check.explore.native.boxes.kernel.commands import Command
+from model_check.explore.native.boxes.kernel.heap import MOST_HEAP
 from model_check.explore.native.boxes.kernel.records import At, Box, Long, Short, Vector
 from model_check.explore.native.boxes.store import (
     FIRST_CAPACITY,
@@ -34,6 +35,13 @@ class Looseness:
 
     kinds: int = 0
     permits: int = 0
+    beam: int = 0
+    """If not 0, the most boxes of a shared value. Such a sweep proves nothing."""
+
+    @property
+    def adds_states(self) -> bool:
+        """Whether boxes may hold states that are not reachable."""
+        return bool(self.kinds or self.permits)
 
 
 EXACT = Looseness()
@@ -123,7 +131,7 @@ class BoxWorker:
         if looseness != self._looseness:
             self.heap.run(Command.LOOSEN, looseness.kinds, looseness.permits)
             self._looseness = looseness
-        self.heap.words[At.LEFT_OUT] = 0
+        self.heap.words[[At.LEFT_OUT, At.MOST_BOXES]] = 0, looseness.beam or MOST_HEAP
         self.heap.run(Command.BEGIN, number, earlier, wanted)
         return self.heap
 

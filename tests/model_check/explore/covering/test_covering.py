@@ -235,6 +235,7 @@ def test_the_command_line(tmp_path, capsys):
                     "--index",
                     "1",
                     *words,
+                    "--no-boxes",
                     "--stats",
                     "--json",
                     str(report),

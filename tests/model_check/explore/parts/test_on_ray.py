@@ -24,6 +24,7 @@ from model_check.explore.contract import Save
 from model_check.explore.parts import search
 from spec.language import IonianError, Scope
 from spec.paxos import Paxos
+from spec.raft import Raft
 from tests.docs.pages import section
 
 pytestmark = pytest.mark.long
@@ -99,6 +100,24 @@ def kill(process: int) -> None:
 
 def test_two_machines_give_the_answer_of_one(machines: Machines) -> None:
     assert answer(check(WITHOUT, on="ray")) == answer(check(WITHOUT))
+
+
+def test_boxes_survive_a_killed_worker(machines: Machines, monkeypatch) -> None:
+    raft, call_one, calls = (
+        Raft(Scope(node=3, term=2, index=1, value=1)),
+        machines.fleet.call_one,
+        [],
+    )
+
+    def call(fleet, number, *others):
+        calls.append(number)
+        if number == 1 and calls.count(1) == 2:
+            kill(machines.ray.get(fleet.workers[1].place.remote())[1])
+        return call_one(fleet, number, *others)
+
+    monkeypatch.setattr(machines.fleet, "call_one", call)
+    assert answer(check(raft, boxes=True, on="ray")) == answer(check(raft, boxes=True))
+    assert calls.count(1) == 2
 
 
 def test_a_search_moves_to_ray_and_back(

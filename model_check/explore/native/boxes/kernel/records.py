@@ -48,7 +48,7 @@ class At:
     # TURN changes with the present shared value. OPEN has the flags that are still looked for.
     TROUBLE, STAMP, TURN, SHARED, OPEN, DIALECT, QUESTIONS = range(23, 30)
     # The present task.
-    TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND = range(30, 36)
+    TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND, MOST_BOXES = range(30, 37)
 
 
 class Arena:

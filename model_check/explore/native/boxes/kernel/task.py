@@ -76,6 +76,8 @@ def enter(H, rows, number):
 
 def offer(H):
     """Saturate, check and keep the box `Short.OFFER`, unless it is covered."""
+    if H[Vector.BOXES + Vector.COUNT] >= H[At.MOST_BOXES]:
+        return
     H[At.OFFERS] += 1
     shade(H, Short.OFFER)
     if is_covered(H, Short.OFFER, 0):
