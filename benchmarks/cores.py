@@ -1,5 +1,5 @@
-"""The cores of Raft and Multi-Paxos, with three nodes in one process and in memory: entries a
-second, cost by length of log, memory.
+"""The cores of Raft and Multi-Paxos, with three nodes in one process and in memory:
+entries a second, cost by length of log, memory.
 
 There are three ways to propose entries:
 

@@ -115,8 +115,8 @@ def explore(space: Space) -> list[Exploration]:
 
 
 def compiling(space: Space) -> tuple[float, float]:
-    """The seconds that a program needs before it explores: when it is compiled, and when it comes
-    from the cache.
+    """The seconds that a program needs before it explores:
+    when it is compiled, and when it comes from the cache.
     """
     with tempfile.TemporaryDirectory() as cache:
         command = (

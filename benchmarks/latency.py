@@ -1,5 +1,5 @@
-"""`python -m benchmarks.latency [--write]`: run the commands of docs/simulate-a-cluster.md again,
-and compare or replace what the page shows.
+"""`python -m benchmarks.latency [--write]`:
+run the commands of docs/simulate-a-cluster.md again, and compare or replace what the page shows.
 
 All times are virtual, so the output is the same on every machine.
 """

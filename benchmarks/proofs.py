@@ -1,5 +1,5 @@
-"""`python -m benchmarks.proofs [--write]`: time the proofs and bounded checks with several seeds,
-and compare them with mypyvy.
+"""`python -m benchmarks.proofs [--write]`:
+time the proofs and bounded checks with several seeds, and compare them with mypyvy.
 
 `OLDER_Z3` may name a folder with an older z3-solver (`pip install --no-deps --target FOLDER
 z3-solver==4.13.4.0`). The proofs are then repeated with it. mypyvy takes part if `MYPYVY` is the

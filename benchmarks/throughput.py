@@ -1,5 +1,5 @@
-"""`python -m benchmarks.throughput [--quick | --write]`: how fast clusters are simulated, and
-checked against their specs, on one core.
+"""`python -m benchmarks.throughput [--quick | --write]`:
+how fast clusters are simulated, and checked against their specs, on one core.
 
 It writes a section of docs/performance.md. All times are processor time, and include the work of
 the nodes and of the network.
@@ -84,8 +84,8 @@ def check(run: Callable[[int, int], Outcome], nodes: int, seed: int) -> Counter[
 
 
 def rates(name: str, run: Callable[[int], Counter[str]], seeds: int, repeats: int) -> str:
-    """A line with the events a second in the runs of some seeds: the best repetition, and the
-    number of events.
+    """A line with the events a second in the runs of some seeds:
+    the best repetition, and the number of events.
     """
     found = []
     for _ in range(repeats):

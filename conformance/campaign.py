@@ -34,8 +34,8 @@ IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PA
 
 
 def find_implementation(name: str) -> Runs:
-    """One of Ionian's implementations, or a user's Raft: `module:function` or
-    `path/to/file.py:function`, the function that makes a node.
+    """One of Ionian's implementations, or a user's Raft:
+    `module:function` or `path/to/file.py:function`, the function that makes a node.
     """
     return runs_of(name) if ":" in name else IMPLEMENTATIONS[name]
 
@@ -45,8 +45,8 @@ SEEDS = 28
 SIZES = range(1, 10)
 """The numbers of nodes that a cluster can have."""
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
-"""The numbers of nodes of successive seeds, unless one is given. Some mistakes show only in a
-certain size.
+"""The numbers of nodes of successive seeds, unless one is given.
+Some mistakes show only in a certain size.
 """
 
 UNSEEN_BY_MONITOR = "not seen"

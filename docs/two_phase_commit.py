@@ -4,20 +4,8 @@ from __future__ import annotations
 
 import enum
 
-from ionian import (
-    Map,
-    Option,
-    Protocol,
-    Scope,
-    Set,
-    Sort,
-    action,
-    action_property,
-    invariant,
-    may_end,
-    require,
-    witness,
-)
+from ionian import Map, Option, Protocol, Scope, Set, Sort
+from ionian import action, action_property, invariant, may_end, require, witness
 
 
 class Participant(Sort):

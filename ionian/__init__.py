@@ -108,8 +108,8 @@ _RUNTIME = {
     "Status": "impl.runtime.replica.status",
     "assert_replicates": "impl.runtime.testing.simulated",
 }
-"""The names for replicas. They need no package but `impl`, and a spec's `import *` leaves
-them out.
+"""The names for replicas. They need no package but `impl`,
+and a spec's `import *` leaves them out.
 """
 
 

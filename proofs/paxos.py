@@ -1,5 +1,5 @@
-"""Why Single-Decree Paxos is safe: an inductive invariant of `spec/paxos.py`, for any acceptors,
-ballots, values and quorums.
+"""Why Single-Decree Paxos is safe:
+an inductive invariant of `spec/paxos.py`, for any acceptors, ballots, values and quorums.
 
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Paxos.tla`.
 """

@@ -1,5 +1,5 @@
-"""History variables for the proof of Raft: all votes, the log of each term's leader,
-acknowledgements, and commitments.
+"""History variables for the proof of Raft:
+all votes, the log of each term's leader, acknowledgements, and commitments.
 
 The parser of the language rejects a guard or a real variable that reads them, so the protocol is
 still that of `spec/raft.py`.
@@ -23,8 +23,8 @@ class Vote:
 
 @record
 class CommitPoint:
-    """How far the log is committed: up to `index`, because a quorum has acknowledged entry `by` of
-    the leader of `term`.
+    """How far the log is committed:
+    up to `index`, because a quorum has acknowledged entry `by` of the leader of `term`.
     """
 
     term: Term
@@ -40,8 +40,8 @@ class RaftHistory(Raft):
     leader_log: History[Map[Term, Seq[Index, Entry]]]
     """The log of each term's leader, up to the end of its leadership."""
     acked: History[Map[tuple[Node, Term], Index]]
-    """Up to which index a node has had the leader's log in a term: what the node
-    has acknowledged.
+    """Up to which index a node has had the leader's log in a term:
+    what the node has acknowledged.
     """
     commit_point: History[Map[Term, CommitPoint]]
     """The highest commitment that a leader of this or an earlier term has made."""
@@ -114,7 +114,7 @@ class RaftHistory(Raft):
         return all(j <= other.last and log[j] == other[j] for j in log.indices() if j <= last)
 
     def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
-        """Whether quorum q has acknowledged term t's log up to i, or still can: each member has, or
-        is not yet in a later term.
+        """Whether quorum q has acknowledged term t's log up to i, or still can:
+        each member has, or is not yet in a later term.
         """
         return all(i <= self.acked[v, t] or self.current_term[v] <= t for v in q)

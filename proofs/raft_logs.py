@@ -1,5 +1,5 @@
-"""Why a term of Raft has one leader, and therefore one log: the lemmas about votes, logs, messages
-and acknowledgements.
+"""Why a term of Raft has one leader, and therefore one log:
+the lemmas about votes, logs, messages and acknowledgements.
 
 This is the first half of the proof of Raft. The second half is `proofs/raft.py`.
 """
@@ -19,8 +19,8 @@ class RaftLogs(RaftHistory):
 
     @lemma("terms and votes")
     def votes_within_terms(self) -> bool:
-        """Every vote has a term of at least 1, and both its voter and its candidate have reached
-        that term.
+        """Every vote has a term of at least 1,
+        and both its voter and its candidate have reached that term.
 
         A node never returns to an earlier term (section 5.1), so `timeout` enters a term in which
         the node has not voted yet. Without this lemma, its vote for itself could be its second vote
@@ -195,8 +195,8 @@ class RaftLogs(RaftHistory):
 
     @lemma("log shape")
     def leader_log_terms_ordered(self) -> bool:
-        """In the log of a term's leader, the terms of the entries start at 1, never decrease, and
-        never exceed the leader's term.
+        """In the log of a term's leader, the terms of the entries start at 1, never decrease,
+        and never exceed the leader's term.
 
         So an entry of a later term shows that the later leader has extended this log
         (`later_entries_imply_choosable`). Section 5.4.1 compares last terms for this reason.

@@ -23,8 +23,8 @@ from spec.language import (
 
 
 class Slot(Sort):
-    """A place in the log. Instances do not depend on each other's order, so slots are
-    interchangeable.
+    """A place in the log. Instances do not depend on each other's order,
+    so slots are interchangeable.
     """
 
 

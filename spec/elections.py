@@ -75,8 +75,8 @@ class Elections(Protocol):
     def time_out(self, n: Node) -> None:
         """Node n starts an election: in the newest term if it is behind, else in a new term."""
         require(not self.committed)
-        # Later, only one node times out, and only if the election cannot succeed and no leader
-        # sends heartbeats.
+        # Later, only one node times out,
+        # and only if the election cannot succeed and no leader sends heartbeats.
         require(self.alone is None or (self.alone == n and self.lost(n)))
         joins = self.role[n] == Role.BEHIND
         for m in Node:
@@ -88,8 +88,8 @@ class Elections(Protocol):
 
     @action("{n} votes for {c}")
     def vote(self, n: Node, c: Node) -> None:
-        """Node n votes for candidate c, whose log is at least as complete as its own (sections 5.2
-        and 5.4.1).
+        """Node n votes for candidate c, whose log is at least as complete as its own
+        (sections 5.2 and 5.4.1).
         """
         require(self.role[c] == Role.CANDIDATE)
         require(self.voted_for[n] is None)
@@ -124,8 +124,8 @@ class Elections(Protocol):
 
     @action("from now on, {n} times out first")
     def wait_longer(self, n: Node) -> None:
-        """Random timeouts let n time out long before the others. Its log is complete enough
-        to win.
+        """Random timeouts let n time out long before the others.
+        Its log is complete enough to win.
         """
         require(self.alone is None)
         require(is_quorum({m for m in Node if self.as_complete(n, m)}, Node))
@@ -136,8 +136,8 @@ class Elections(Protocol):
         return self.stored[n] or not self.stored[m]
 
     def lost(self, n: Node) -> bool:
-        """Whether there is no leader in the newest term, and node n cannot win an election in it
-        any more.
+        """Whether there is no leader in the newest term,
+        and node n cannot win an election in it any more.
         """
         votes = Set(
             {
@@ -172,7 +172,7 @@ class Elections(Protocol):
 
     @eventually
     def an_entry_is_committed(self) -> bool:
-        """An entry is committed in the end. This needs fairness of `wait_longer`: without it,
-        elections may collide for ever.
+        """An entry is committed in the end.
+        This needs fairness of `wait_longer`: without it, elections may collide for ever.
         """
         return self.committed

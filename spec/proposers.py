@@ -53,8 +53,8 @@ class Proposers(Protocol):
     weakly_fair = ("promise(a, p)", "propose(p)", "accept(a, p)", "begin(p)", "choose_leader")
 
     answer: Map[tuple[Acceptor, Proposer], Answer]
-    """What each acceptor has done for each proposer's present ballot. REFUSED: it has promised a
-    higher one.
+    """What each acceptor has done for each proposer's present ballot.
+    REFUSED: it has promised a higher one.
     """
     proposed: Map[Proposer, bool]
     """Whether the proposer has sent its value in its present ballot (phase 2a)."""
@@ -157,7 +157,7 @@ class Proposers(Protocol):
 
     @eventually
     def a_value_is_chosen(self) -> bool:
-        """A value is chosen in the end. This needs fairness of `choose_leader`: without it, two
-        proposers may stop each other for ever.
+        """A value is chosen in the end. This needs fairness of `choose_leader`:
+        without it, two proposers may stop each other for ever.
         """
         return self.chosen

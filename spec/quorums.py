@@ -40,8 +40,8 @@ def weighted(weights: Iterable[int]) -> QuorumSystem:
 
 
 def explicit(*quorums: Iterable[int]) -> QuorumSystem:
-    """The given sets of member numbers, counted from 1; they need not intersect, so that one can
-    see why they must.
+    """The given sets of member numbers, counted from 1;
+    they need not intersect, so that one can see why they must.
     """
     given = tuple(frozenset(i - 1 for i in q) for q in quorums)
 

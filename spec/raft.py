@@ -63,8 +63,8 @@ class RequestVote:
 
 @record
 class VoteReply:
-    """A node answers a candidate (RequestVote RPC, results); it names the voter and
-    the candidate.
+    """A node answers a candidate (RequestVote RPC, results);
+    it names the voter and the candidate.
     """
 
     term: Term
@@ -87,8 +87,8 @@ class AppendEntries:
 
 @record
 class AppendReply:
-    """A follower answers the leader (AppendEntries RPC, results); match_index says which request it
-    answers, 0 on failure.
+    """A follower answers the leader (AppendEntries RPC, results);
+    match_index says which request it answers, 0 on failure.
     """
 
     term: Term
@@ -106,8 +106,8 @@ class Leadership:
 
 
 class Raft(Protocol):
-    """The nodes elect a leader for each term. The leader replicates its log and commits what a
-    majority holds.
+    """The nodes elect a leader for each term.
+    The leader replicates its log and commits what a majority holds.
     """
 
     default_scope = Scope(node=3, term=2, index=2, value=1)
@@ -192,11 +192,11 @@ class Raft(Protocol):
 
     @action("{n} stands for election in term {self.current_term[n]}")
     def timeout(self, n: Node) -> None:
-        """Node n has not heard from a leader for too long and starts an election (section 5.2;
-        Figure 2, Candidates).
+        """Node n has not heard from a leader for too long and starts an election
+        (section 5.2; Figure 2, Candidates).
         """
-        # A leader has nobody to wait for; a candidate whose election came to nothing starts
-        # another.
+        # A leader has nobody to wait for;
+        # a candidate whose election came to nothing starts another.
         require(self.role[n] != Role.LEADER)
         self.current_term[n] = self.current_term[n] + 1
         self.role[n] = Role.CANDIDATE
@@ -208,8 +208,8 @@ class Raft(Protocol):
 
     @action("{m.candidate} -> {n}  RequestVote, term {m.term}")
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
-        """Node n answers a candidate's request (Figure 2, RequestVote RPC, receiver
-        implementation).
+        """Node n answers a candidate's request
+        (Figure 2, RequestVote RPC, receiver implementation).
         """
         require(m in self.vote_requests)
         # A candidate does not ask itself.
@@ -218,8 +218,8 @@ class Raft(Protocol):
         granted = self.grants_vote(n, m)
         if granted:
             self.voted_for[n] = m.candidate
-        # A denial in the candidate's own term tells it no more than a lost reply does, so none is
-        # recorded.
+        # A denial in the candidate's own term tells it no more than a lost reply does,
+        # so none is recorded.
         if granted or m.term < self.current_term[n]:
             self.vote_replies |= {VoteReply(self.current_term[n], n, m.candidate, granted)}
 
@@ -231,8 +231,8 @@ class Raft(Protocol):
         require(m.candidate == n)
         # A vote cast in an earlier term is not for this election.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it; otherwise only a vote granted to a candidate has
-        # an effect.
+        # A later term deposes whoever hears of it;
+        # otherwise only a vote granted to a candidate has an effect.
         require(
             m.term > self.current_term[n] or (self.role[n] == Role.CANDIDATE and m.vote_granted)
         )
@@ -242,8 +242,8 @@ class Raft(Protocol):
 
     @action("{n} WINS the election of term {self.current_term[n]}")
     def become_leader(self, n: Node) -> None:
-        """Candidate n wins the election (section 5.2; Figure 2, Leaders and volatile state on
-        leaders).
+        """Candidate n wins the election
+        (section 5.2; Figure 2, Leaders and volatile state on leaders).
         """
         require(self.role[n] == Role.CANDIDATE)
         # Two majorities share a node, and a node votes once in a term: so a term has one leader.
@@ -266,8 +266,8 @@ class Raft(Protocol):
 
     @action(
         "{n} sends AppendEntries: "
-        "{', '.join(str(e.value) for e in self.log[n].window(self.next_index[n, peer] - 1, "
-        "last).entries) or 'no entries'}"
+        "{', '.join(str(e.value) for e in "
+        "self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}"
     )
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
         """Leader n sends AppendEntries to a peer: its entries from next_index up to last, or none
@@ -297,16 +297,16 @@ class Raft(Protocol):
         "{', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
     )
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """Node n answers an AppendEntries request (Figure 2, AppendEntries RPC, receiver
-        implementation).
+        """Node n answers an AppendEntries request
+        (Figure 2, AppendEntries RPC, receiver implementation).
         """
         require(m in self.append_requests)
         # A leader does not send to itself.
         require(n != m.leader)
         self.observe_term(n, m.term)
         if m.term < self.current_term[n] and in_force("ignore stale-term messages"):
-            # Receiver rule 1: a deposed leader is refused, and learns the later term from the
-            # reply.
+            # Receiver rule 1: a deposed leader is refused,
+            # and learns the later term from the reply.
             self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0))}
         else:
             # A term has one leader, so a leader never hears from another one of its own term.
@@ -333,8 +333,8 @@ class Raft(Protocol):
         require(n != m.follower)
         # What a follower held in an earlier term may be overwritten by now.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it; otherwise the reply is for the leader of its
-        # term.
+        # A later term deposes whoever hears of it;
+        # otherwise the reply is for the leader of its term.
         require(m.term > self.current_term[n] or self.role[n] == Role.LEADER)
         self.observe_term(n, m.term)
         if self.role[n] == Role.LEADER:
@@ -353,8 +353,8 @@ class Raft(Protocol):
                 )
 
     @action(
-        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} (term "
-        "{self.log[n][self.commit_index[n]].term})"
+        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} "
+        "(term {self.log[n][self.commit_index[n]].term})"
     )
     def advance_commit(self, n: Node, i: Index) -> None:
         """Leader n commits its next entry, because a majority holds entry i, at or after it
@@ -384,8 +384,8 @@ class Raft(Protocol):
 
     @action("{n} restarts")
     def restart(self, n: Node) -> None:
-        """Node n crashes and restarts with what it had on stable storage: current_term, voted_for
-        and the log.
+        """Node n crashes and restarts with what it had on stable storage:
+        current_term, voted_for and the log.
         """
         # A follower that knows of nothing committed has nothing to lose.
         require(
@@ -395,8 +395,8 @@ class Raft(Protocol):
         )
         self.step_down(n)
         self.commit_index[n] = Index(0)
-        # Figure 2 has both on stable storage before a node answers: a forgotten vote could be cast
-        # again.
+        # Figure 2 has both on stable storage before a node answers:
+        # a forgotten vote could be cast again.
         if not in_force("votes and terms survive a restart"):
             self.current_term[n] = Term(0)
             self.voted_for[n] = None
@@ -404,8 +404,8 @@ class Raft(Protocol):
     # --- Parts of the steps
 
     def observe_term(self, n: Node, t: Term) -> None:
-        """A later term in any message makes a node its follower (section 5.1; Figure 2, All
-        Servers).
+        """A later term in any message makes a node its follower
+        (section 5.1; Figure 2, All Servers).
         """
         if t > self.current_term[n]:
             self.current_term[n] = t
@@ -421,8 +421,8 @@ class Raft(Protocol):
             self.match_index[n, p] = Index(0)
 
     def store(self, n: Node, m: AppendEntries) -> None:
-        """Store the entries of an AppendEntries request, and its commit index (AppendEntries RPC,
-        receiver rules 3 to 5).
+        """Store the entries of an AppendEntries request, and its commit index
+        (AppendEntries RPC, receiver rules 3 to 5).
         """
         conflict = first(
             i
@@ -444,8 +444,8 @@ class Raft(Protocol):
         self.commit_index[n] = max(self.commit_index[n], min(m.leader_commit, covered))
 
     def grants_vote(self, n: Node, m: RequestVote) -> bool:
-        """Whether node n, with its term up to date, votes for the candidate (RequestVote RPC,
-        receiver rules 1 and 2).
+        """Whether node n, with its term up to date, votes for the candidate
+        (RequestVote RPC, receiver rules 1 and 2).
         """
         # A request of an earlier term is for an election that is over.
         timely = m.term == self.current_term[n] or not in_force("ignore stale-term messages")
@@ -466,13 +466,13 @@ class Raft(Protocol):
         )
 
     def follows_on(self, n: Node, m: AppendEntries) -> bool:
-        """Whether node n holds the entry before those of the request (AppendEntries RPC, receiver
-        rule 2).
+        """Whether node n holds the entry before those of the request
+        (AppendEntries RPC, receiver rule 2).
         """
         # A log has no gaps, whatever the rules.
         gapless = m.prev_log_index <= self.log[n].last
-        # Equal terms at one position mean equal logs up to it (section 5.3, Log Matching, by
-        # induction).
+        # Equal terms at one position mean equal logs up to it
+        # (section 5.3, Log Matching, by induction).
         return gapless and (
             self.term_at(n, m.prev_log_index) == m.prev_log_term
             or not in_force("AppendEntries consistency check")
@@ -490,8 +490,8 @@ class Raft(Protocol):
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed; F =
-        follower, C = candidate.
+        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed;
+        F = follower, C = candidate.
         """
         terms = [str(entry.term) for entry in self.log[n].entries[-6:]]
         shown = " ".join(terms if len(terms) < 6 else ["..", *terms[-4:]])
@@ -548,8 +548,8 @@ class Raft(Protocol):
 
     @invariant
     def state_machine_safety(self) -> bool:
-        """Up to its commit index, a node's log equals the committed log, so no two nodes apply
-        different entries (section 5.4.3).
+        """Up to its commit index, a node's log equals the committed log,
+        so no two nodes apply different entries (section 5.4.3).
         """
         return all(
             i <= self.committed.last and self.log[n][i] == self.committed[i]
@@ -603,8 +603,8 @@ class Raft(Protocol):
 
     @invariant
     def state_matches_role(self) -> bool:
-        """Only candidates count votes. Only leaders keep next_index and match_index, and next_index
-        is greater than match_index.
+        """Only candidates count votes.
+        Only leaders keep next_index and match_index, and next_index is greater than match_index.
         """
         return all(
             (self.votes_granted[n] == Set() or self.role[n] == Role.CANDIDATE)
@@ -691,8 +691,8 @@ class Raft(Protocol):
 
     @constraint
     def no_restarts(self) -> bool:
-        """No candidate or leader crashes (a follower that voted for itself has been one in this
-        term).
+        """No candidate or leader crashes
+        (a follower that voted for itself has been one in this term).
         """
         return all(self.role[n] != Role.FOLLOWER or self.voted_for[n] != n for n in Node)
 
@@ -705,8 +705,8 @@ class Raft(Protocol):
 
     @constraint
     def no_heartbeats_of_new_leaders(self) -> bool:
-        """A leader sends AppendEntries only if it includes, or follows, an entry of an earlier
-        term.
+        """A leader sends AppendEntries only if it includes,
+        or follows, an entry of an earlier term.
         """
         return all(m.prev_log_index > 0 or m.entries.last > 0 for m in self.append_requests)
 

@@ -28,18 +28,17 @@ _FIRST_SEEDS = 1
 SECTION = """## Mutants
 
 `python -m benchmarks.mutation --again` tries a seeded sample of the changes that mutmut makes in
-`impl/raft`.
-Of {run} mutants, {harmful} count as changing safety or progress: all but
+`impl/raft`. Of {run} mutants, {harmful} count as changing safety or progress: all but
 [the survivors that are model-labelled as harmless](../benchmarks/mutation/survivors.toml).
 `ionian refine impl raft` finds {found} of them ({share:.1%}).
-Some of them have shaped the checker, so the figure for unseen mutants is lower: {first}
-({first_share:.1%}).
+Some of them have shaped the checker,
+so the figure for unseen mutants is lower: {first} ({first_share:.1%}).
 
 {table}
 
 Many mechanical changes are crude, and raise an error at once.
-So this says less about subtle mistakes than [the figures for unseen
-changes](evidence.md#the-checks-of-the-code) do.
+So this says less about subtle mistakes than
+[the figures for unseen changes](evidence.md#the-checks-of-the-code) do.
 """
 
 

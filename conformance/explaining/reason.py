@@ -29,8 +29,8 @@ SENTENCES: Final[Mapping[str, str]] = {
         "{a} promised ballot {m.ballot}, but had already promised that ballot or a higher one"
     ),
 }
-"""What the implementation did wrong. The key is an action, and its rule or guard that
-forbids it.
+"""What the implementation did wrong.
+The key is an action, and its rule or guard that forbids it.
 """
 
 _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
@@ -47,8 +47,8 @@ _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
     "phase_2a": ("accepts",),
     "phase_2b": ("accepteds", "max_vote", "max_bal"),
 }
-"""The variables that the sentences for an action are about. A sentence holds only if the
-implementation differs in one of them.
+"""The variables that the sentences for an action are about.
+A sentence holds only if the implementation differs in one of them.
 """
 
 

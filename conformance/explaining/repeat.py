@@ -33,8 +33,8 @@ _BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect", 
 """The methods of ScriptedCluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
-"""The kind of a message, the number of the step that caused it, and its own number among those of
-this step, kind and link.
+"""The kind of a message, the number of the step that caused it,
+and its own number among those of this step, kind and link.
 """
 
 

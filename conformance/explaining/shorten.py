@@ -35,8 +35,8 @@ _PATIENCE = 100
 length.
 """
 _MOST_EVENTS = 400_000
-"""Variations stop after so many events in all. After three times as many, the whole
-search stops.
+"""Variations stop after so many events in all.
+After three times as many, the whole search stops.
 """
 _LONG = 300
 """A run with more events takes long to shorten. A new run may get there sooner."""
@@ -161,9 +161,8 @@ class _Search:
             go()
         except Exception as error:
             fails = type(error) is self._kind
-        self._events += (
-            10 + cluster.calls + 3 * cluster.requests
-        )  # a new cluster takes time, and so does each command of a batch
+        # A new cluster takes time, and so does each command of a batch.
+        self._events += 10 + cluster.calls + 3 * cluster.requests
         if fails and _size(play := cluster.play()) < _size(self.found[-1]):
             if len(play.moves) < len(self.found[-1].moves):
                 self._gained_at = self._events

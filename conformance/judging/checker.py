@@ -19,8 +19,8 @@ from spec.language.errors import IonianError
 from spec.language.values import show
 
 HUGE = 1 << 40
-"""A scope that no run exceeds. A run enumerates no terms, ballots, indices or values, so a large
-scope costs nothing.
+"""A scope that no run exceeds.
+A run enumerates no terms, ballots, indices or values, so a large scope costs nothing.
 """
 CHECK_OFF = "a check is off: "
 """Counted in `Outcome.covered`, with the words for that check after it."""

@@ -1,5 +1,5 @@
-"""Judges progress: does a cluster serve its clients once the faults have ended, also where some of
-them stay?
+"""Judges progress: does a cluster serve its clients once the faults have ended,
+also where some of them stay?
 
 The specs have no liveness properties. This test stands in for them.
 
@@ -46,20 +46,20 @@ from impl.paxos.quorums import majority
 from model_check.behaviour.wording import listed
 
 PATIENCE = 1_000
-"""A client that waits for more ticks than this waits for ever. In a correct cluster, it waits for
-at most a fifth.
+"""A client that waits for more ticks than this waits for ever.
+In a correct cluster, it waits for at most a fifth.
 """
 _ROUNDS = 16
 """In one tick, messages can be written and delivered this many times."""
 _SLOW = 3
-"""A slow disk or link takes this many rounds. So a follower's reply can overtake the leader's own
-write.
+"""A slow disk or link takes this many rounds.
+So a follower's reply can overtake the leader's own write.
 """
 _MISSED = 8
 """A slow clock misses one tick of so many."""
 _AGAIN = 30
-"""A node that is not the leader may pass a request to a former leader. Its client asks again after
-this many ticks.
+"""A node that is not the leader may pass a request to a former leader.
+Its client asks again after this many ticks.
 """
 _TOGETHER = 5
 """The number of commands that arrive at once."""
@@ -99,8 +99,8 @@ class World:
     slow_clock: int | None = None
     """This node's clock misses some ticks."""
     brief: bool = False
-    """Clients send only one command, and the faults never end. This is cheap enough for the end of
-    every run.
+    """Clients send only one command, and the faults never end.
+    This is cheap enough for the end of every run.
     """
     same_members: bool = False
     """Where members can change, no further change is asked for."""
@@ -161,11 +161,12 @@ def draw_world(random: Random, cluster: DrivenCluster) -> World:
         _quorums(cluster),
     )
     random.shuffle(ids)
+    # Leaders and crashed nodes first.
     ids.sort(
         key=lambda n: (
             (n != leader_of(cluster) and cluster.hosts[n].node is not None) or random.random() < 0.5
         )
-    )  # leaders and crashed nodes first
+    )
     down = tuple(sorted(ids[: random.randint(0, (len(ids) - 1) // 2)]))
     if not is_quorum(frozenset(ids) - {*down}):
         down = ()
@@ -380,8 +381,8 @@ class Clients:
         self._wait("read", at, ask, done, lambda: "has still not answered it")
 
     def _transfer(self, targets: Sequence[int]) -> None:
-        """Ask the leader to hand over to the first other node of these, if the protocol knows
-        transfers.
+        """Ask the leader to hand over to the first other node of these,
+        if the protocol knows transfers.
         """
         leader = leader_of(self.cluster)
         target = next((n for n in targets if n != leader), None)

@@ -157,9 +157,8 @@ class StepSearch:
     ) -> Iterator[tuple[Any, ...]]:
         """Arguments for a step of a given Raft node."""
         _, *others = act.parameters  # the first one is the node
-        domains = [
-            candidates.get(getattr(binder.type, "cls", object), ()) for binder in others
-        ]  # sorts and records
+        # Sorts and records.
+        domains = [candidates.get(getattr(binder.type, "cls", object), ()) for binder in others]
         yield from islice(product([node], *domains), _TRIED)
 
     def _try(self, act: ir.Action, arguments: tuple[Any, ...]) -> CloseStep:

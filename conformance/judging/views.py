@@ -1,5 +1,5 @@
-"""What the nodes of a cluster know, in words: whom each follows, how far its log is, and what a
-leader waits for.
+"""What the nodes of a cluster know, in words:
+whom each follows, how far its log is, and what a leader waits for.
 """
 
 from __future__ import annotations

@@ -76,8 +76,8 @@ class Difference:
 
 
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
-    """The wrong fields of a node's message, if the spec sends a message of the same kind; otherwise
-    empty.
+    """The wrong fields of a node's message, if the spec sends a message of the same kind;
+    otherwise empty.
     """
     for sent in differences:
         wanted = next(

@@ -1,5 +1,5 @@
-"""Random runs in which anything may happen at any time, and a recorder for runs of
-the simulator.
+"""Random runs in which anything may happen at any time,
+and a recorder for runs of the simulator.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
 
 Situation: TypeAlias = Callable[[Any, int, int], None]
-"""Events that belong together and rarely follow each other by chance. Its arguments: the cluster,
-its leader, another node.
+"""Events that belong together and rarely follow each other by chance.
+Its arguments: the cluster, its leader, another node.
 """
 
 
@@ -153,22 +153,20 @@ class Chaos:
 
     def _crash(self, n: int) -> None:
         down = sum(host.node is None for host in self.cluster.hosts.values())
-        if (
-            2 * (down + 1) < len(self.ids) or self.random.random() < 0.1
-        ):  # mostly a majority stays up; otherwise the cluster could do nothing
+        # Mostly a majority stays up; otherwise the cluster could do nothing.
+        if 2 * (down + 1) < len(self.ids) or self.random.random() < 0.1:
             self.cluster.crash(n, self.random.randrange(4))
 
     def _partition(self, n: int) -> None:
         others = [m for m in self.ids if m != n]
-        company = self.random.sample(
-            others, self.random.randint(0, max(0, (len(others) - 1) // 2))
-        )  # a minority, perhaps with a leader
+        # A minority, perhaps with a leader.
+        company = self.random.sample(others, self.random.randint(0, max(0, (len(others) - 1) // 2)))
         self._apart = frozenset() if self._apart else frozenset((n, *company))
 
 
 class Recorder:
-    """Records a run of the simulator as method calls of a ScriptedCluster, so that it can be
-    shortened.
+    """Records a run of the simulator as method calls of a ScriptedCluster,
+    so that it can be shortened.
     """
 
     def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:

@@ -57,8 +57,8 @@ class ScriptedCluster:
         "crash": 1.5,
         "partition": 0.7,
     }
-    """How often each kind of event happens in a random run: methods of Chaos, or of this class with
-    a node as their argument.
+    """How often each kind of event happens in a random run:
+    methods of Chaos, or of this class with a node as their argument.
     """
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
@@ -310,8 +310,8 @@ class ScriptedCluster:
                             self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
-        """The faults of the run end, except those of a world, which the cluster's seed draws by
-        default.
+        """The faults of the run end, except those of a world,
+        which the cluster's seed draws by default.
 
         Returns True if clients are served, and False if that could not be decided. Raises Stuck if
         they wait for ever.
@@ -375,8 +375,8 @@ class Play:
 
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
-        """Repeat the run: the failure if there is one, and the calls up to there that had an
-        effect.
+        """Repeat the run: the failure if there is one,
+        and the calls up to there that had an effect.
         """
         cluster = self.cluster()
         try:

@@ -58,8 +58,8 @@ _MORE_ACTIONS = {"silence": 1, "poll": 2}
 BY_HAND = SCRIPTED
 """Its former name."""
 _GUIDED_SEEDS = range(5, 1 << 62, 3)
-"""These seeds have a guided search, too. It needs many runs to learn, and must not depend on other
-seeds.
+"""These seeds have a guided search, too.
+It needs many runs to learn, and must not depend on other seeds.
 """
 
 Scenario: TypeAlias = Callable[[Any], None]
@@ -142,8 +142,8 @@ class Runs:
         return self.make_node or f"impl/{self.name}"
 
     def run(self, seed: int, nodes: int) -> Outcome:
-        """The runs of one seed, up to the first that fails: short ones, one in which anything may
-        happen, one in simulated time, and guided ones.
+        """The runs of one seed, up to the first that fails:
+        short ones, one in which anything may happen, one in simulated time, and guided ones.
         """
         total = Outcome(0, 0, runs=0)
         try:
@@ -410,8 +410,8 @@ class Runs:
         return self._followed(go, recorder.checker, play)
 
     def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Called before a run of the simulator, which has no ScriptedCluster for a subclass to
-        extend.
+        """Called before a run of the simulator,
+        which has no ScriptedCluster for a subclass to extend.
         """
 
     @staticmethod
@@ -441,8 +441,8 @@ class Runs:
 
 
 def _refuse_unreadable(error: Exception) -> None:
-    """Raise IonianError if the checker itself has missed an attribute of a node: this says nothing
-    about the implementation.
+    """Raise IonianError if the checker itself has missed an attribute of a node:
+    this says nothing about the implementation.
     """
     frame = traceback.extract_tb(error.__traceback__)[-1]
     place = shown_place(frame.filename, frame.lineno or 0)

@@ -1,5 +1,5 @@
-"""Runs made of large actions, such as a whole election, and a search among them that the spec
-guides.
+"""Runs made of large actions, such as a whole election,
+and a search among them that the spec guides.
 
 A schedule is a list of actions. It means something in every state, so it can be cut and changed
 freely. An action delivers only the messages that it causes. All others stay on their links until an

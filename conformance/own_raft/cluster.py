@@ -18,12 +18,12 @@ from model_check.traces.ionian.lines import Header
 _PATIENCE = 300
 """After the faults of a run, clients wait for so many ticks."""
 _CATCHING_UP = 4
-"""They wait so many more ticks for each entry of the longest log. A leader may repair a log entry
-by entry.
+"""They wait so many more ticks for each entry of the longest log.
+A leader may repair a log entry by entry.
 """
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
-"""For so many ticks, clients send a command every 8 ticks; then every 32. They never stop: a new
-leader commits earlier entries only with a new one.
+"""For so many ticks, clients send a command every 8 ticks; then every 32.
+They never stop: a new leader commits earlier entries only with a new one.
 """
 _BUSY, _FULL = 40, 300
 """A link with so many messages loses repetitions; then it loses all, or its connection breaks.
@@ -140,9 +140,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         )
 
     def _serves(self, world: World) -> bool:
-        down = (
-            world.down if 2 * len(world.down) < len(self.hosts) else ()
-        )  # a shortened run may have fewer nodes
+        # A shortened run may have fewer nodes.
+        down = world.down if 2 * len(world.down) < len(self.hosts) else ()
         return (not down or self._commits(down)) and self._commits(())
 
     def _commits(self, down: tuple[int, ...]) -> bool:

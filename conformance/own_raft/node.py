@@ -1,5 +1,5 @@
-"""What Ionian asks of a Raft that is not its own: a function that makes a node, three methods and
-five attributes.
+"""What Ionian asks of a Raft that is not its own:
+a function that makes a node, three methods and five attributes.
 
 `docs/check-a-refactor.md` shows them at work, and describes the messages.
 """
@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
 Message: TypeAlias = Mapping[str, Any]
-"""A message as in a trace: `kind`, `from`, `to`, `term` and the fields of Figure 2. In `own`, it
-may carry the message of the implementation.
+"""A message as in a trace: `kind`, `from`, `to`, `term` and the fields of Figure 2.
+In `own`, it may carry the message of the implementation.
 """
 
 

@@ -63,8 +63,8 @@ from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
 
 Step: TypeAlias = tuple[Ballot, str, Any]
-"""A ballot, an action, and the message that it sends (by a proposer) or answers (by
-an acceptor).
+"""A ballot, an action, and the message that it sends (by a proposer) or answers
+(by an acceptor).
 """
 PREPARE, PROMISE, PROPOSE, VOTE = "phase_1a", "phase_1b", "phase_2a", "phase_2b"
 OUR_PACKAGES = ("builtins", "conformance", "model_check", "spec")
@@ -122,8 +122,8 @@ class PaxosChecker(RefinementChecker):
         """A quorum has voted for a proposal."""
 
     def abstract_state(self) -> Hashable:
-        """For each acceptor: the rank of its ballot, whether the ballot is its own, and for which
-        of the three latest proposals it has voted.
+        """For each acceptor: the rank of its ballot, whether the ballot is its own,
+        and for which of the three latest proposals it has voted.
         """
         ballots, latest = self.run.peek("max_bal"), list(islice(reversed(self.voters.items()), 3))
         order = sorted(
@@ -162,16 +162,11 @@ class PaxosChecker(RefinementChecker):
         }
         if not missing and not changed:
             return
-        steps = dict.fromkeys(
-            [
-                *map(self._step_for, missing),
-                *self._steps_to(a, changed),
-                *self._reported_votes(a, missing),
-            ]
-        )
+        steps = [*map(self._step_for, missing), *self._steps_to(a, changed)]
+        steps += self._reported_votes(a, missing)
         ordered = [
             step
-            for step in sorted(steps, key=_rank)
+            for step in sorted(dict.fromkeys(steps), key=_rank)
             if not (self._is_late(a, step) and self._take_earlier(a, step))
         ]
         mark = run.mark()

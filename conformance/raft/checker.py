@@ -70,8 +70,8 @@ class TrackedNode:
 
 
 class Checker(RefinementChecker):
-    """Takes the steps of the spec for the events of a cluster, and compares both sides after each
-    Ready, crash and restart.
+    """Takes the steps of the spec for the events of a cluster,
+    and compares both sides after each Ready, crash and restart.
 
     Args:
         hosts: the cluster, before the first event.
@@ -124,14 +124,14 @@ class Checker(RefinementChecker):
         self.sampler(event)
 
     def covered(self) -> set[str]:
-        """The kinds of beliefs that were compared, the monitor, and the invariant of the code's
-        proof.
+        """The kinds of beliefs that were compared, the monitor,
+        and the invariant of the code's proof.
         """
         return self.beliefs.shown | {MONITORED} | self.sampler.findings | self._off
 
     def abstract_state(self) -> Hashable:
-        """For each node: whether it leads, the ranks of its log by last term and by length, and
-        whether its log conflicts with the most recent one.
+        """For each node: whether it leads, the ranks of its log by last term and by length,
+        and whether its log conflicts with the most recent one.
         """
         logs = {s.node: self.run.peek("log", s.node) for s in self.nodes.values()}
         ends = {n: (log[-1].term if log else 0, len(log)) for n, log in logs.items()}

@@ -226,8 +226,8 @@ class RaftCluster(cluster.ScriptedCluster):
     # --- Snapshots and transfers
 
     def begin_without_snapshot(self, n: int) -> None:
-        """The node hands out a Ready while its storage cannot provide a snapshot, as
-        `Storage.snapshot` allows.
+        """The node hands out a Ready while its storage cannot provide a snapshot,
+        as `Storage.snapshot` allows.
         """
         host = self.hosts[n]
         if host.has_work() and n not in self.writing:
@@ -275,8 +275,8 @@ class RaftCluster(cluster.ScriptedCluster):
             self._handle(events.ReportSnapshot(n, follower, delivered))
 
     def report_losses(self) -> None:
-        """Hosts hear of the snapshots that were lost, and of which they have not heard yet (duty
-        8).
+        """Hosts hear of the snapshots that were lost, and of which they have not heard yet
+        (duty 8).
         """
         for (sender, receiver), waiting in self.links.items():
             if (sender, receiver) in self._unreported and not any(
@@ -296,8 +296,8 @@ class RaftCluster(cluster.ScriptedCluster):
             self.report(message.sender, message.receiver, delivered)
 
     def stand(self, n: int) -> None:
-        """The node's clock ticks until the node starts an election, or its longest timeout has
-        passed.
+        """The node's clock ticks until the node starts an election,
+        or its longest timeout has passed.
         """
         node = self.hosts[n].node
         if node is not None:

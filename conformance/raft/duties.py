@@ -63,8 +63,8 @@ def old_acknowledgement(c: RaftCluster) -> None:
 
 
 def refusal_after_an_acknowledgement(c: RaftCluster) -> None:
-    """A follower has acknowledged an entry, and refuses a later one, because the one between was
-    lost. What it has acknowledged still counts.
+    """A follower has acknowledged an entry, and refuses a later one,
+    because the one between was lost. What it has acknowledged still counts.
     """
     c.elect(1)
     c.propose(1)

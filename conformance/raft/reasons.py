@@ -1,5 +1,5 @@
-"""Why an implementation of Raft diverges, in the sentences of `ionian trace validate`: for steps
-that the spec allows with another effect.
+"""Why an implementation of Raft diverges, in the sentences of `ionian trace validate`:
+for steps that the spec allows with another effect.
 """
 
 from __future__ import annotations
@@ -170,9 +170,8 @@ class _Wrong:
             and d.implementation
             and first <= right.last
         ):
-            return keeps_conflict(
-                name, first, first, self._this(m)
-            )  # the entry came after the last disk write
+            # The entry came after the last disk write.
+            return keeps_conflict(name, first, first, self._this(m))
         return None
 
     def _log_without_message(self, d: Difference, held: Sequence[Entry]) -> Reason | None:

@@ -135,8 +135,8 @@ def replaced_while_written(c: RaftCluster) -> None:
 
 
 def snapshot_within_the_log(c: RaftCluster) -> None:
-    """A follower receives a snapshot that ends before its own last entry, and learns that this
-    entry is committed, too.
+    """A follower receives a snapshot that ends before its own last entry,
+    and learns that this entry is committed, too.
     """
     c.elect(1)
     c.calm(2)
@@ -169,8 +169,8 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
 
 
 def answer_of_an_earlier_term(c: RaftCluster) -> None:
-    """A deposed leader leads again, and only then receives a follower's reply from its
-    first term.
+    """A deposed leader leads again,
+    and only then receives a follower's reply from its first term.
     """
     c.elect(1)
     c.propose(1)
@@ -219,8 +219,8 @@ def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
 
 
 def longer_but_older_log(c: RaftCluster) -> None:
-    """A candidate has more entries than the voter, but the voter's last entry is of a
-    later term.
+    """A candidate has more entries than the voter,
+    but the voter's last entry is of a later term.
     """
     c.elect(1)
     c.propose_batch(1)

@@ -236,8 +236,8 @@ class RaftSearch(StepSearch):
                 self.take("append_entries", n, peer, append.entries.last)
 
     def _stronger(self, n: Node, peer: Node, m: AppendEntries) -> AppendEntries:
-        """The AppendEntries that the spec sends instead, with at least the same effect on its
-        receiver.
+        """The AppendEntries that the spec sends instead,
+        with at least the same effect on its receiver.
 
         The leader may have made the message before it committed more. It may also send again what
         the receiver is known to hold. The receiver has that part of the leader's log on its disk,

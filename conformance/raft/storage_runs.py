@@ -1,5 +1,5 @@
-"""Random writes to a storage, what must be there afterwards, and what a crash may leave of its
-files.
+"""Random writes to a storage, what must be there afterwards,
+and what a crash may leave of its files.
 """
 
 from __future__ import annotations

@@ -15,8 +15,8 @@ from spec.replicated_log import Entry, Index, Term, Value
 
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None
-"""A message of the spec and the variable that holds it. None for a message that the spec does not
-have, and for refusals: they tell only a term.
+"""A message of the spec and the variable that holds it.
+None for a message that the spec does not have, and for refusals: they tell only a term.
 """
 
 

@@ -1,5 +1,5 @@
-"""consensual 0.2.3 loses a committed command: three nodes, and a network that cuts off one of them
-at a time.
+"""consensual 0.2.3 loses a committed command:
+three nodes, and a network that cuts off one of them at a time.
 
 pip install consensual==0.2.3
 python consensual_loss.py

@@ -1,5 +1,5 @@
-"""pyraftlog 3.0.0 loses a committed command: three nodes, its own in-memory transport, one
-shutdown.
+"""pyraftlog 3.0.0 loses a committed command:
+three nodes, its own in-memory transport, one shutdown.
 
 pip install pip==24.0
 pip install pyraftlog==3.0.0

@@ -1,5 +1,5 @@
-"""PySyncObj 0.3.17 loses acknowledged commands: three nodes, default settings, a leader that
-crashes.
+"""PySyncObj 0.3.17 loses acknowledged commands:
+three nodes, default settings, a leader that crashes.
 
 pip install pysyncobj==0.3.17
 python pysyncobj_loss.py

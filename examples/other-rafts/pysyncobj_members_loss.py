@@ -1,5 +1,5 @@
-"""PySyncObj 0.3.17 has two leaders after two nodes are added at once: both acknowledge commands,
-and one of them will be lost.
+"""PySyncObj 0.3.17 has two leaders after two nodes are added at once:
+both acknowledge commands, and one of them will be lost.
 
 pip install pysyncobj==0.3.17
 python pysyncobj_members_loss.py

@@ -8,22 +8,8 @@ place of the new one.
 
 from enum import Enum, auto
 
-from ionian import (
-    Channels,
-    Lossy,
-    Option,
-    Position,
-    Protocol,
-    Scope,
-    Seq,
-    Sort,
-    action,
-    in_force,
-    invariant,
-    leads_to,
-    record,
-    require,
-)
+from ionian import Channels, Lossy, Option, Position, Protocol, Scope, Seq, Sort
+from ionian import action, in_force, invariant, leads_to, record, require
 
 
 class Value(Sort):
@@ -46,8 +32,8 @@ class Frame:
 
 
 class AlternatingBit(Protocol):
-    """The sender repeats a value with a bit until that bit comes back. The next value gets the
-    other bit.
+    """The sender repeats a value with a bit until that bit comes back.
+    The next value gets the other bit.
     """
 
     default_scope = Scope(value=2, index=3, channel_slot=2)

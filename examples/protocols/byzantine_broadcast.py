@@ -5,21 +5,8 @@ The faulty nodes have no state: they may tell any node anything. The protocol ne
 `--nodes 2`.
 """
 
-from ionian import (
-    Constant,
-    Map,
-    Option,
-    Protocol,
-    Scope,
-    Set,
-    Sort,
-    action,
-    in_force,
-    invariant,
-    leads_to,
-    may_end,
-    require,
-)
+from ionian import Constant, Map, Option, Protocol, Scope, Set, Sort
+from ionian import action, in_force, invariant, leads_to, may_end, require
 
 
 class Node(Sort):
@@ -31,8 +18,8 @@ class Value(Sort):
 
 
 class ByzantineBroadcast(Protocol):
-    """Nodes echo the sender's value, become ready after enough echoes, and deliver after enough are
-    ready.
+    """Nodes echo the sender's value, become ready after enough echoes,
+    and deliver after enough are ready.
     """
 
     default_scope = Scope(node=3, f=1, value=2)
@@ -42,9 +29,8 @@ class ByzantineBroadcast(Protocol):
     """The number of faulty nodes."""
 
     meant: Option[Value]  # the value of a correct sender; None if the sender is faulty
-    lies: Map[
-        Node, Set[Value]
-    ]  # the values for which the faulty nodes have sent ECHO and READY to a node
+    # The values for which the faulty nodes have sent ECHO and READY to a node.
+    lies: Map[Node, Set[Value]]
     echoed: Map[Node, Option[Value]]
     ready: Map[Node, Option[Value]]
     delivered: Map[Node, Option[Value]]
@@ -91,8 +77,8 @@ class ByzantineBroadcast(Protocol):
 
     @leads_to
     def all_or_none(self, v: Value) -> tuple[bool, bool]:
-        """If a correct sender sends a value, or a correct node delivers it, all correct nodes
-        deliver it.
+        """If a correct sender sends a value,
+        or a correct node delivers it, all correct nodes deliver it.
         """
         return self.meant == v or any(self.delivered[p] == v for p in Node), all(
             self.delivered[p] == v for p in Node

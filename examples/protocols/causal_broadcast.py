@@ -3,20 +3,8 @@
 Source: Birman, Schiper and Stephenson, "Lightweight causal and atomic group multicast", 1991.
 """
 
-from ionian import (
-    History,
-    Map,
-    Ordered,
-    Protocol,
-    Scope,
-    Set,
-    Sort,
-    action,
-    invariant,
-    leads_to,
-    record,
-    require,
-)
+from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort
+from ionian import action, invariant, leads_to, record, require
 
 
 class Node(Sort):
@@ -42,8 +30,8 @@ class Dependency:
 
 
 class CausalBroadcast(Protocol):
-    """Each message carries the vector clock of its sender. A node holds a message back until it has
-    all that the sender had.
+    """Each message carries the vector clock of its sender.
+    A node holds a message back until it has all that the sender had.
     """
 
     default_scope = Scope(node=3, count=1)

@@ -1,25 +1,11 @@
-"""Mutual exclusion with logical clocks, without a coordinator.
+"""Mutual exclusion with logical clocks, with the steps of LamportMutex in the TLA+ examples.
 
 Source: Lamport, "Time, clocks, and the ordering of events in a distributed system", 1978.
-The steps are those of LamportMutex in the TLA+ examples.
 """
 
 from enum import Enum, auto
-
-from ionian import (
-    Channels,
-    Map,
-    Option,
-    Ordered,
-    Protocol,
-    Scope,
-    Set,
-    action,
-    invariant,
-    leads_to,
-    record,
-    require,
-)
+from ionian import Channels, Map, Option, Ordered, Protocol, Scope, Set
+from ionian import action, invariant, leads_to, record, require
 
 
 class Node(Ordered):
@@ -49,9 +35,7 @@ class LamportMutex(Protocol):
     weakly_fair = ("receive(n, sender)", "enter(n)", "leave(n)")
 
     clock: Map[Node, Time]
-    requested: Map[
-        tuple[Node, Node], Option[Time]
-    ]  # [n, p]: the time of p's request, as far as n knows
+    requested: Map[tuple[Node, Node], Option[Time]]  # [n, p]: when p asked, as far as n knows
     acks: Map[Node, Set[Node]]
     inside: Set[Node]
     net: Channels[tuple[Node, Node], Message]
@@ -91,14 +75,9 @@ class LamportMutex(Protocol):
         own = self.requested[n, n]
         require(own is not None and n not in self.inside)
         require(self.acks[n] == Set(Node), rule="wait for all")
-        require(
-            all(
-                (own, n) <= (self.requested[n, p], p)
-                for p in Node
-                if self.requested[n, p] is not None
-            ),
-            rule="earliest request first",
-        )
+        known = Set({p for p in Node if self.requested[n, p] is not None})
+        is_earliest = all((own, n) <= (self.requested[n, p], p) for p in known)
+        require(is_earliest, rule="earliest request first")
         self.inside |= {n}
 
     @action

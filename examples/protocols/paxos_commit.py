@@ -5,23 +5,8 @@ An acceptor does not vote below its promise, so its earlier votes stand for its 
 A real system has three acceptors or more: try `--acceptors 3`.
 """
 
-from ionian import (
-    Map,
-    Option,
-    Ordered,
-    Protocol,
-    Quorum,
-    Scope,
-    Set,
-    Sort,
-    action,
-    eventually,
-    in_force,
-    invariant,
-    is_quorum,
-    may_end,
-    require,
-)
+from ionian import Map, Option, Ordered, Protocol, Quorum, Scope, Set, Sort
+from ionian import action, eventually, in_force, invariant, is_quorum, may_end, require
 
 
 class Participant(Sort):
@@ -37,17 +22,10 @@ class Ballot(Ordered):
 
 
 class PaxosCommit(Protocol):
-    """The transaction commits if every instance chooses "prepared", and aborts if one chooses
-    otherwise.
-    """
+    """The transaction commits if every instance chooses "prepared", and else it aborts."""
 
     default_scope = Scope(participant=2, acceptor=2, ballot=2)
-    weakly_fair = (
-        "promise",
-        "take_over",
-        "accept",
-        "learn(p)",
-    )  # not `vote`: a participant may stay silent
+    weakly_fair = ("promise", "take_over", "accept", "learn(p)")  # a participant need not vote
 
     proposal: Map[tuple[Participant, Ballot], Option[bool]]  # True: prepared
     promised: Map[tuple[Participant, Acceptor], Ballot]

@@ -16,8 +16,8 @@ class PaxosCommitProof(PaxosCommit):
 
     @lemma("paxos")
     def proposals_are_safe(self) -> bool:
-        """Below a proposal, no other value is chosen or can still be: in each quorum, somebody has
-        left that ballot without a vote.
+        """Below a proposal, no other value is chosen or can still be:
+        in each quorum, somebody has left that ballot without a vote.
         """
         return all(
             any(self.promised[p, a] > b and a not in self.accepted_by[p, b] for a in q)

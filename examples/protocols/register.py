@@ -6,21 +6,8 @@ There is one writer, so a version stands for its value. A request and its reply 
 
 from enum import Enum, auto
 
-from ionian import (
-    History,
-    Map,
-    Ordered,
-    Protocol,
-    Scope,
-    Set,
-    Sort,
-    action,
-    in_force,
-    infinitely_often,
-    invariant,
-    is_quorum,
-    require,
-)
+from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort
+from ionian import action, in_force, infinitely_often, invariant, is_quorum, require
 
 
 class Node(Sort):
@@ -42,8 +29,8 @@ class Phase(Enum):
 
 
 class Register(Protocol):
-    """A write stores at a majority. A read asks a majority, and stores the newest version at a
-    majority before it returns.
+    """A write stores at a majority.
+    A read asks a majority, and stores the newest version at a majority before it returns.
     """
 
     default_scope = Scope(node=3, client=2, version=2)
@@ -54,9 +41,8 @@ class Register(Protocol):
     version: Map[Client, Version]
     replied: Map[Client, Set[Node]]
     newest_returned: History[Version]
-    returned_before: History[
-        Map[Client, Version]
-    ]  # `newest_returned` when the client's operation began
+    # `newest_returned` when the client's operation began.
+    returned_before: History[Map[Client, Version]]
 
     def init(self) -> None:
         self.stored = Map({n: Version(0) for n in Node})

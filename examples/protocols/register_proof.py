@@ -46,8 +46,8 @@ class RegisterProof(Register):
 
     @lemma("reading")
     def every_quorum_informs_a_reader(self) -> bool:
-        """In each quorum, some node has told a reader a recent version, or will do so when it is
-        asked.
+        """In each quorum, some node has told a reader a recent version,
+        or will do so when it is asked.
         """
         return all(
             any(

@@ -6,21 +6,8 @@ configurations of processes", 1979. The numbers of the nodes ascend along the ri
 
 from enum import Enum, auto
 
-from ionian import (
-    Channels,
-    Map,
-    Ordered,
-    Protocol,
-    Reordering,
-    Scope,
-    action,
-    eventually_always,
-    in_force,
-    invariant,
-    may_end,
-    next_in_ring,
-    require,
-)
+from ionian import Channels, Map, Ordered, Protocol, Reordering, Scope
+from ionian import action, eventually_always, in_force, invariant, may_end, next_in_ring, require
 
 
 class Node(Ordered):
@@ -35,8 +22,8 @@ class Role(Enum):
 
 
 class RingElection(Protocol):
-    """A candidate sends its number around the ring. If the number comes back, the candidate has
-    won.
+    """A candidate sends its number around the ring.
+    If the number comes back, the candidate has won.
     """
 
     default_scope = Scope(node=4, channel_slot=4)

@@ -1,27 +1,12 @@
-"""A consistent snapshot of a running system: nodes send each other money, and the snapshot counts
-all of it.
+"""A consistent snapshot of a running system:
+nodes send each other money, and the snapshot counts all of it.
 
 Source: Chandy and Lamport, "Distributed snapshots: determining global states of distributed
 systems", 1985.
 """
 
-from ionian import (
-    Channels,
-    Constant,
-    Map,
-    Option,
-    Ordered,
-    Protocol,
-    Scope,
-    Set,
-    Sort,
-    action,
-    in_force,
-    invariant,
-    leads_to,
-    record,
-    require,
-)
+from ionian import Channels, Constant, Map, Option, Ordered, Protocol, Scope, Set, Sort
+from ionian import action, in_force, invariant, leads_to, record, require
 
 
 class Node(Sort):
@@ -39,8 +24,8 @@ class Message:
 
 
 class Snapshot(Protocol):
-    """A node saves its balance and sends markers. It then records what arrives on each channel
-    before that channel's marker.
+    """A node saves its balance and sends markers.
+    It then records what arrives on each channel before that channel's marker.
     """
 
     default_scope = Scope(node=2, each=2, amount=4, channel_slot=5)

@@ -4,20 +4,8 @@ Source: Dijkstra, Feijen and van Gasteren, "Derivation of a termination detectio
 distributed computations" (EWD 840), 1983. The steps are those of EWD840 in the TLA+ examples.
 """
 
-from ionian import (
-    Map,
-    Ordered,
-    Protocol,
-    Scope,
-    Set,
-    action,
-    in_force,
-    invariant,
-    leads_to,
-    may_end,
-    previous_in_ring,
-    require,
-)
+from ionian import Map, Ordered, Protocol, Scope, Set
+from ionian import action, in_force, invariant, leads_to, may_end, previous_in_ring, require
 
 
 class Node(Ordered):
@@ -25,8 +13,8 @@ class Node(Ordered):
 
 
 class Termination(Protocol):
-    """A token goes round the ring. It turns black if a node may have woken one that the token has
-    passed.
+    """A token goes round the ring.
+    It turns black if a node may have woken one that the token has passed.
     """
 
     default_scope = Scope(node=3)

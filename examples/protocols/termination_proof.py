@@ -12,8 +12,8 @@ class TerminationProof(Termination):
 
     @lemma("probe")
     def work_behind_the_token_spoils_the_probe(self) -> bool:
-        """All nodes that the token has passed are idle, or it is black, or it will meet a black
-        node.
+        """All nodes that the token has passed are idle, or it is black,
+        or it will meet a black node.
         """
         passed_are_idle = not any(self.active[n] for n in Node if n > self.token_at)
         will_turn_black = any(self.black[n] for n in Node if n <= self.token_at)

@@ -27,8 +27,8 @@ class Event(Enum):
     The detail is the message.
     """
     DONE = "done"
-    """The node has fully handled a tick, a message, a proposal or a finished write, or has appended
-    an entry of its own. No detail.
+    """The node has fully handled a tick, a message, a proposal or a finished write,
+    or has appended an entry of its own. No detail.
     """
     READY = "ready"
     """The node has returned a Ready.

@@ -16,8 +16,8 @@ from spec.language import IonianError, Protocol, Scope
 MOST_STEPS = 2000
 """The longest path that an address may have."""
 _LARGEST = 9
-"""The largest size that an address may give to a sort, unless the command line gives a
-larger one.
+"""The largest size that an address may give to a sort,
+unless the command line gives a larger one.
 """
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""

@@ -72,8 +72,8 @@ class Behaviours:
         return found
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
-        """The address of given steps, as far as they are possible under the scope and the rules of
-        `root`.
+        """The address of given steps,
+        as far as they are possible under the scope and the rules of `root`.
         """
         protocol = self.protocol(root)
         starts = protocol.initial_states()

@@ -92,8 +92,8 @@ class Node:
 
 @dataclass(frozen=True)
 class Picture:
-    """A whole state: the nodes, what belongs to none of them, the messages, and the history
-    variables.
+    """A whole state: the nodes, what belongs to none of them, the messages,
+    and the history variables.
     """
 
     nodes: tuple[Node, ...]

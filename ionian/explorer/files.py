@@ -46,8 +46,8 @@ _MOST_SLOTS = 1 << 16
 _RECORDED = {
     spec_reference(spec): spec for spec in (AnyRaft, DeployedRaft, EtcdRaft, Paxos, MultiPaxos)
 }
-"""The specs that implementations are compared with. A file can name no other, so it cannot make the
-server load code.
+"""The specs that implementations are compared with.
+A file can name no other, so it cannot make the server load code.
 """
 
 Opened: TypeAlias = RecordedBehaviours | Result

@@ -1,5 +1,5 @@
-"""The states that follow a state, as a drawing: one column for each number of steps, and the
-shortest way between two states.
+"""The states that follow a state, as a drawing:
+one column for each number of steps, and the shortest way between two states.
 """
 
 from __future__ import annotations
@@ -24,8 +24,8 @@ from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step
 
 MOST_STATES, _PART = 200, 60
-"""A graph up to the first size is drawn whole. Of a larger one, the first columns are drawn, up to
-the second size.
+"""A graph up to the first size is drawn whole.
+Of a larger one, the first columns are drawn, up to the second size.
 """
 _LETTER, _LINE, _PADDING, _GAP, _LONGEST = 7.3, 16, 8, 64, 34
 """Sizes in pixels, and the longest line of a label in letters."""

@@ -1,5 +1,5 @@
-"""Refuses requests that do not come from the reader's own browser window: other hosts' names, and
-other sites' scripts.
+"""Refuses requests that do not come from the reader's own browser window:
+other hosts' names, and other sites' scripts.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""A history as a drawing: one lane for each client, time from left to right, faults above, and the
-response that does not fit in red.
+"""A history as a drawing: one lane for each client, time from left to right, faults above,
+and the response that does not fit in red.
 
 Only the order of events decides on linearizability. So the drawing keeps their order, and stretches
 time until each operation has room for its text.

@@ -16,8 +16,8 @@ from model_check.behaviour.evaluation import guarded, successors
 from spec.language import Map, Protocol, State, Step, ir
 
 _WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
-"""The search ends with so many witnesses, or when it has tried so many steps. A longer way is not
-drawn.
+"""The search ends with so many witnesses, or when it has tried so many steps.
+A longer way is not drawn.
 """
 
 Way = tuple[tuple[Step, State], ...]

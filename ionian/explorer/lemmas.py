@@ -1,5 +1,5 @@
-"""The proof of the explored protocol: the page of its lemmas, and which lemma a run
-breaks first.
+"""The proof of the explored protocol:
+the page of its lemmas, and which lemma a run breaks first.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""Searches for the shortest way from a state to a violation, in a process of its own: it can be
-cancelled, and the pages stay quick.
+"""Searches for the shortest way from a state to a violation, in a process of its own:
+it can be cancelled, and the pages stay quick.
 """
 
 from __future__ import annotations
@@ -29,15 +29,15 @@ from spec.language.values import rule_id
 _SPAWN = multiprocessing.get_context("spawn")
 _WORKERS = os.cpu_count() or 1
 _WITHOUT_COMPILER = 3.0
-"""The seconds of processor time for which CPython searches before the checker is compiled, which
-takes about as long.
+"""The seconds of processor time for which CPython searches before the checker is compiled,
+which takes about as long.
 """
 
 
 @dataclass(frozen=True)
 class Ended:
-    """The end of a search: the address of the run that breaks a property or, if there is none, what
-    was searched.
+    """The end of a search: the address of the run that breaks a property or,
+    if there is none, what was searched.
     """
 
     found: Address | None
@@ -128,9 +128,8 @@ def _search(
     pipe: Connection,
 ) -> None:
     """The process: search, and send figures, then the end."""
-    signal.signal(
-        signal.SIGINT, signal.SIG_IGN
-    )  # Ctrl-C is for the server, which ends this process
+    # Ctrl-C is for the server, which ends this process.
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
     try:
         behaviours = Behaviours(rebuild(origin))
         if experiment is not None and not (address.at or goal):

@@ -1,5 +1,5 @@
-"""The steps that a state allows, each with what it changes, and those that it forbids, each with
-the reason.
+"""The steps that a state allows, each with what it changes,
+and those that it forbids, each with the reason.
 """
 
 from __future__ import annotations
@@ -69,18 +69,13 @@ def steps_from(
     state: State,
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
-    """All steps from a state, in the order of the spec's actions.
-
-    Of steps that do the same, only the first.
-    """
+    """All steps from a state, in the order of the spec's actions. Equal steps stand once."""
     possible: list[Possible] = []
     impossible: list[Impossible] = []
     shown: dict[str, list[State]] = defaultdict(list)
-    with_rules = (
-        type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
-        if protocol.without
-        else None
-    )
+    with_rules = None
+    if protocol.without:
+        with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
     for number, act in enumerate(protocol.ir.actions):
         refused: dict[int | None, dict[Step, NotEnabled]] = defaultdict(dict)
         enabled, by_rule = set(), {}
@@ -108,35 +103,16 @@ def steps_from(
                     _explained(protocol, act, reason, f"{caption}: no effect", lane)
                     for reason in false_helpers(protocol, state, step)[:1]
                 )
-            else:
-                effects = _effects(protocol, state, after, step)
-                allowed = with_rules.attempt(state, step) if with_rules else after
-                rule = (
-                    "" if allowed == after else "prevent" if allowed in (None, state) else "change"
-                )
-                texts = abridged([text for _, text in effects], _SHOWN_EFFECTS)
-                possible.append(
-                    Possible(
-                        (number, choice),
-                        step,
-                        caption,
-                        lane,
-                        _receives(act),
-                        effects[0][0] >= _SENDS,
-                        tuple(texts),
-                        rule,
-                    )
-                )
+                continue
+            effects = _effects(protocol, state, after, step)
+            texts = tuple(abridged([text for _, text in effects], _SHOWN_EFFECTS))
+            rule = _what_rules_do(with_rules, state, step, after)
+            place, sends = (number, choice), effects[0][0] >= _SENDS
+            found = Possible(place, step, caption, lane, _receives(act), sends, texts, rule)
+            possible.append(found)
         for lane in refused.keys() - enabled:
-            impossible.append(
-                _explained(
-                    protocol,
-                    act,
-                    nearest_of(protocol, state, refused[lane]),
-                    act.name.replace("_", " "),
-                    lane,
-                )
-            )
+            nearest = nearest_of(protocol, state, refused[lane])
+            impossible.append(_explained(protocol, act, nearest, act.name.replace("_", " "), lane))
         # A rule is worth a mention even if the action is possible with other arguments.
         impossible += (
             _explained(protocol, act, refusal(protocol, state, step), str(step), lane)
@@ -144,6 +120,14 @@ def steps_from(
             if lane in enabled
         )
     return sorted(_with_distinct_captions(possible), key=lambda found: found.only_sends), impossible
+
+
+def _what_rules_do(with_rules: Protocol | None, state: State, step: Step, after: State) -> str:
+    """Whether the removed rules would `prevent` or `change` a step; empty if neither."""
+    allowed = with_rules.attempt(state, step) if with_rules else after
+    if allowed == after:
+        return ""
+    return "prevent" if allowed in (None, state) else "change"
 
 
 def _receives(act: ir.Action) -> bool:
@@ -171,8 +155,8 @@ def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
 
 
 _BECOMES, _CHANGES, _SENDS, _KEEPS_BOOKS = range(4)
-"""The kinds of effects, the most important first: what a node is, its values, its messages, and
-what it notes about others.
+"""The kinds of effects, the most important first:
+what a node is, its values, its messages, and what it notes about others.
 """
 
 
@@ -262,8 +246,8 @@ def words(name: str) -> str:
 def _explained(
     protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None
 ) -> Impossible:
-    """A refusal in words: the comment that the spec has at the guard, and the values that make the
-    guard false.
+    """A refusal in words: the comment that the spec has at the guard,
+    and the values that make the guard false.
     """
     denied, values = false_values(reason.step, reason)
     comment = (

@@ -11,8 +11,8 @@ from spec.language.errors import LeavesScope
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:
-    """Whether no step is possible in a state, not even in a larger scope, and the spec does not say
-    that it may end there.
+    """Whether no step is possible in a state, not even in a larger scope,
+    and the spec does not say that it may end there.
     """
     if may_end(protocol, state):
         return False

@@ -27,8 +27,8 @@ def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None
 
 
 def place_of_change(protocol: ir.ProtocolIR, steps: Sequence[Step], variable: str) -> str:
-    """The place where the last step that changes a variable does so: the statement, or the part of
-    the step if there are several.
+    """The place where the last step that changes a variable does so:
+    the statement, or the part of the step if there are several.
 
     Empty if no step changes it.
     """

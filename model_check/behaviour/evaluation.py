@@ -103,8 +103,8 @@ def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
 
 
 def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
-    """The step for each argument tuple of each action, in order, with the state after it, or with
-    the reason why it is not enabled.
+    """The step for each argument tuple of each action, in order, with the state after it,
+    or with the reason why it is not enabled.
     """
     # Like Protocol.successors, which leaves out disabled tuples and does not name a step without a
     # value.
@@ -116,8 +116,8 @@ def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | N
 
 
 def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]:
-    """Like `Protocol.successors`, but an expression without a value is reported with its step and
-    place.
+    """Like `Protocol.successors`,
+    but an expression without a value is reported with its step and place.
     """
     return ((step, after) for step, after in attempts(protocol, state) if isinstance(after, State))
 
@@ -189,24 +189,21 @@ def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:
             return in_scope(of, value.default, sizes) and all(
                 in_scope(t, part, sizes) for t, part in typed
             )
-        case MapType(keys=keys, value=of):
-            if isinstance(value, Map) and any(
-                len(value.items()) < sizes.get(key.cls, 0) != BOUNDLESS for key in keys
-            ):
-                return False  # the sort may be too large to list
-            if any(sizes.get(key.cls) == BOUNDLESS for key in keys):
-                return isinstance(value, Map) and all(
-                    in_scope(of, v, sizes) for _, v in value.items()
-                )
-            expected = list(itertools.product(*(elements_of(k, sizes) for k in keys)))
-            found = (
-                [k if isinstance(k, tuple) else (k,) for k, _ in value.items()]
-                if isinstance(value, Map)
-                else None
-            )
-            return found == expected and all(in_scope(of, v, sizes) for _, v in value.items())
+        case MapType():
+            return isinstance(value, Map) and _map_in_scope(type_, value, sizes)
         case _:
             raise AssertionError(type_)
+
+
+def _map_in_scope(type_: MapType, value: Map[Any, Any], sizes: Mapping[type, int]) -> bool:
+    keys = type_.keys
+    if any(len(value.items()) < sizes.get(key.cls, 0) != BOUNDLESS for key in keys):
+        return False  # the sort may be too large to list
+    if all(sizes.get(key.cls) != BOUNDLESS for key in keys):
+        expected = list(itertools.product(*(elements_of(k, sizes) for k in keys)))
+        if [k if isinstance(k, tuple) else (k,) for k, _ in value.items()] != expected:
+            return False
+    return all(in_scope(type_.value, v, sizes) for _, v in value.items())
 
 
 def _number(value: Sort | Ordered) -> int:
@@ -226,13 +223,13 @@ def may_end(protocol: Protocol, state: State) -> bool:
 
 
 DEADLOCK = "deadlock"
-"""The violation that every protocol can have: in a reachable state no step is possible, and neither
-the scope nor the spec (`@may_end`) says why.
+"""The violation that every protocol can have:
+in a reachable state no step is possible, and neither the scope nor the spec (`@may_end`) says why.
 """
 
 TYPE_INVARIANT = "type_invariant"
-"""The invariant that every protocol has: each variable holds a value of its type within
-the scope.
+"""The invariant that every protocol has:
+each variable holds a value of its type within the scope.
 """
 
 

@@ -93,8 +93,8 @@ def explain(
     *,
     arguments: tuple[Any, ...] = (),
 ) -> Explanation:
-    """Why a property (or the type invariant) is false in a state, or for the step from `state` to
-    `after`.
+    """Why a property (or the type invariant) is false in a state,
+    or for the step from `state` to `after`.
     """
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
@@ -147,9 +147,8 @@ def shown_place(file: str, line: int) -> str:
 
 def text_of(node: ast.expr, file: str) -> str:
     """A part of the source as it is written, on one line."""
-    lines = [
-        line.encode() for line in linecache.getlines(file)[node.lineno - 1 : node.end_lineno]
-    ]  # columns count bytes
+    # Columns count bytes.
+    lines = [line.encode() for line in linecache.getlines(file)[node.lineno - 1 : node.end_lineno]]
     if not lines:
         return ast.unparse(node)
     lines[-1] = lines[-1][: node.end_col_offset]

@@ -1,5 +1,5 @@
-"""Takes unread history variables out of a protocol, so that they do not multiply the states of a
-search.
+"""Takes unread history variables out of a protocol,
+so that they do not multiply the states of a search.
 
 No guard and no other variable reads history. So if no checked property reads a history variable
 either, a search can run the protocol *without* it: without the variable, and without the statements
@@ -62,8 +62,8 @@ def unread_history(
 
 
 def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
-    """The protocol without some of its `unread_history`, and without the properties that
-    read it.
+    """The protocol without some of its `unread_history`,
+    and without the properties that read it.
     """
     if not ignored:
         return protocol

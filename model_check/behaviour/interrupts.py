@@ -1,5 +1,5 @@
-"""Knows when an interrupt comes too late: the last search of a command has ended, and its result is
-being reported.
+"""Knows when an interrupt comes too late:
+the last search of a command has ended, and its result is being reported.
 """
 
 from __future__ import annotations

@@ -53,8 +53,8 @@ class _Lookups(ast.NodeTransformer):
         self.sets, self.methods, self.count = sets, methods, 0
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
-        """Rewrite `any(...)` and `all(...)`: skip members that cannot change the result because of
-        the first comparisons.
+        """Rewrite `any(...)` and `all(...)`:
+        skip members that cannot change the result because of the first comparisons.
         """
         self.generic_visit(node)
         match node:
@@ -93,8 +93,8 @@ class _Lookups(ast.NodeTransformer):
     def _compared(
         self, test: ast.expr, wanted: bool, member: str, name: Callable[[str], str | None]
     ) -> Iterator[tuple[str, str] | None]:
-        """The parts of a test in order: a field with the name of the value that it must have, or
-        None for any other part.
+        """The parts of a test in order:
+        a field with the name of the value that it must have, or None for any other part.
 
         Args:
             test: The test, or a part of it.

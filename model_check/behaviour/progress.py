@@ -23,8 +23,8 @@ if TYPE_CHECKING:  # only commands that show something need them
     from rich.text import Text
 
 FIRST = 2.0
-"""Progress is shown only after this time since the start of the process, in seconds. Shorter runs
-print only their result.
+"""Progress is shown only after this time since the start of the process, in seconds.
+Shorter runs print only their result.
 """
 BRIEF = 0.3
 """Work that takes less than this, in seconds, is never shown."""
@@ -82,8 +82,8 @@ def doing(task: str) -> Iterator[None]:
 def live(
     out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
 ) -> Iterator[Callable[[T], None]]:
-    """Show the progress of the body after the first second: its present task, else its latest
-    figures, else `task`.
+    """Show the progress of the body after the first second:
+    its present task, else its latest figures, else `task`.
     """
     latest: list[T] = []
     outer = len(_tasks) + 1

@@ -1,5 +1,5 @@
-"""Notes on a counterexample found without a safety rule: the steps that the rule would have
-forbidden or changed.
+"""Notes on a counterexample found without a safety rule:
+the steps that the rule would have forbidden or changed.
 
 Each step is taken again, from the same state, with all rules in force.
 """
@@ -22,8 +22,8 @@ _MOST = 2
 
 
 def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
-    """For each step that a removed rule would have forbidden or changed: what would have happened,
-    and why. Keys are step numbers.
+    """For each step that a removed rule would have forbidden or changed:
+    what would have happened, and why. Keys are step numbers.
     """
     if not protocol.without:
         return {}
@@ -51,8 +51,8 @@ def _note(whole: Protocol, before: State, step: Step, after: State, allowed: Sta
 
 
 def _since(step: Step, reason: Refusal) -> str:
-    """Why the rule has this effect: the condition that is false, if a helper has it in words, and
-    its values.
+    """Why the rule has this effect:
+    the condition that is false, if a helper has it in words, and its values.
     """
     denied, found = false_values(step, reason)
     values = f" ({', '.join(f'{name} = {value}' for name, value in found)})" if found else ""
@@ -60,8 +60,8 @@ def _since(step: Step, reason: Refusal) -> str:
 
 
 def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]]]:
-    """The condition that forbids a step: in words, if a helper has it so, and the values that make
-    it false.
+    """The condition that forbids a step:
+    in words, if a helper has it so, and the values that make it false.
 
     `self.voted_for[n]` is shown as `voted_for[n1]`, because the step's arguments are known.
     """

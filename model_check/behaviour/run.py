@@ -43,8 +43,8 @@ _LARGE_SET = 200
 
 
 class Run:
-    """A behaviour of a protocol, built step by step: the present state, and the steps that led to
-    it.
+    """A behaviour of a protocol, built step by step:
+    the present state, and the steps that led to it.
 
     Arguments and values are those of the spec language. Ordered sorts are never enumerated, so
     scopes may be huge.
@@ -223,8 +223,8 @@ class Run:
         return frozen(held[keys[0] if len(keys) == 1 else keys] if keys else held)
 
     def peek(self, variable: str, *keys: Any) -> Any:
-        """Like `value`, but without a copy: a sequence is a list of its entries, and a set is a
-        Python set.
+        """Like `value`, but without a copy:
+        a sequence is a list of its entries, and a set is a Python set.
 
         Only read the result, and only before the next step.
         """
@@ -308,8 +308,8 @@ class Run:
                 undo(self._held, change)
 
     def touched(self, mark: int) -> set[tuple[str, tuple[Any, ...]]]:
-        """The variables and entries of map variables that the steps since a mark have changed, as
-        `(variable, keys)`.
+        """The variables and entries of map variables that the steps since a mark have changed,
+        as `(variable, keys)`.
         """
         found = set()
         for name, key, before in self._journal[mark:]:
@@ -366,8 +366,8 @@ class _Subsets:
 
 
 def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
-    """The class of a parameter's values, with the size of its sort or the collection of all its
-    values. None for a set variable.
+    """The class of a parameter's values,
+    with the size of its sort or the collection of all its values. None for a set variable.
     """
     match domain:
         case ir.SortDomain(type=SortType(cls=cls)):

@@ -8,8 +8,8 @@ from spec.language.protocol import refresh
 from spec.quorums import majorities
 
 LARGEST_WITH_QUORUMS = 24
-"""Such a sort has 2.5 million least majorities, which take gigabytes. The command line stops
-earlier.
+"""Such a sort has 2.5 million least majorities, which take gigabytes.
+The command line stops earlier.
 """
 
 

@@ -1,5 +1,5 @@
-"""Follows the messages in channels through a trace: which step sent the message that a step
-receives?
+"""Follows the messages in channels through a trace:
+which step sent the message that a step receives?
 """
 
 from __future__ import annotations

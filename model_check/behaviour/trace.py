@@ -19,8 +19,8 @@ from spec.quorums import majorities
 
 @dataclass(frozen=True)
 class Origin:
-    """All that is needed to build a trace's protocol again: `spec` as on the command line, scope,
-    rules removed, quorums.
+    """All that is needed to build a trace's protocol again:
+    `spec` as on the command line, scope, rules removed, quorums.
     """
 
     spec: str
@@ -135,8 +135,8 @@ def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> st
 
 
 def spec_reference(cls: type[Protocol]) -> str:
-    """The name of a protocol on the command line: `replicated-log` for a shipped one,
-    `path/to/file.py:Class` for others.
+    """The name of a protocol on the command line:
+    `replicated-log` for a shipped one, `path/to/file.py:Class` for others.
     """
     if cls.__module__.startswith("spec."):
         return cls.__module__.split(".")[1].replace("_", "-")

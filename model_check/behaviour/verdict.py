@@ -1,5 +1,5 @@
-"""The parts that all engines' results share: verdicts, exit statuses, JSON, and counterexamples
-confirmed by CPython.
+"""The parts that all engines' results share:
+verdicts, exit statuses, JSON, and counterexamples confirmed by CPython.
 """
 
 from __future__ import annotations
@@ -36,8 +36,8 @@ EXIT_STATUS = {
     ),
     **dict.fromkeys(("inconclusive", "not_proved", "partly_proved", "undecided"), 3),
 }
-"""The exit status of every command, by its verdict. 2 is a usage error, or a file or spec that
-cannot be read.
+"""The exit status of every command, by its verdict. 2 is a usage error,
+or a file or spec that cannot be read.
 """
 
 
@@ -79,8 +79,8 @@ class EngineError(InternalError):
 
 @dataclass(frozen=True)
 class Bounds:
-    """The bounds of a search, apart from the scope: constraints, depth limit, and its start (empty
-    for the initial states).
+    """The bounds of a search, apart from the scope: constraints, depth limit, and its start
+    (empty for the initial states).
     """
 
     constraints: tuple[str, ...] = ()
@@ -177,8 +177,8 @@ class EngineResult(Judged):
 
 
 def as_json(value: Any) -> Any:
-    """A result, or a part of it, as JSON values: dataclasses by their fields, states and arguments
-    as in ITF, but with plain numbers.
+    """A result, or a part of it, as JSON values:
+    dataclasses by their fields, states and arguments as in ITF, but with plain numbers.
     """
     match value:
         case State():

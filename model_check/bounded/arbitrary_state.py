@@ -1,5 +1,5 @@
-"""Arbitrary well-typed states, reachable or not: fresh variables, and the conditions under which
-they stand for values.
+"""Arbitrary well-typed states, reachable or not:
+fresh variables, and the conditions under which they stand for values.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""Expressions of a spec as circuits over a finite state: they compute what CPython would compute,
-for all states at once.
+"""Expressions of a spec as circuits over a finite state:
+they compute what CPython would compute, for all states at once.
 
 Evaluation is as lazy as CPython's. An expression that has no value, or leaves the scope, counts
 only on the *path* on which CPython would evaluate it.
@@ -11,9 +11,9 @@ import operator
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
+from model_check.bounded.algebra import Algebra
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.values import (
-    Algebra,
     Element,
     Entries,
     Mask,
@@ -52,8 +52,8 @@ OPERATIONS: dict[str, Callable[[int, int], int]] = {
 
 
 class Evaluator:
-    """Evaluates expressions in one context: the state, the state after it, local names, and the
-    path.
+    """Evaluates expressions in one context:
+    the state, the state after it, local names, and the path.
     """
 
     def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None) -> None:

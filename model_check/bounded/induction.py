@@ -1,5 +1,5 @@
-"""Induction over a finite scope: does every step from a state that satisfies all invariants lead to
-another such state?
+"""Induction over a finite scope:
+does every step from a state that satisfies all invariants lead to another such state?
 
 The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step
 from a state that satisfies all invariants to a state that does not. With k > 1, it is k steps

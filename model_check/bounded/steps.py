@@ -1,5 +1,5 @@
-"""Initial states and steps of a protocol as circuits: the state after a step is a function of the
-state before and of choices.
+"""Initial states and steps of a protocol as circuits:
+the state after a step is a function of the state before and of choices.
 
 The choices are fresh variables: one literal for each action, and one for each possible element of a
 parameter. A step takes exactly one action. Actions share the choices of parameters with the same
@@ -137,8 +137,8 @@ class Executor(Evaluator):
 
 @dataclass
 class Choice:
-    """A fresh choice for a parameter: a literal for each possible element, at most one of them
-    true, and the chosen element.
+    """A fresh choice for a parameter:
+    a literal for each possible element, at most one of them true, and the chosen element.
     """
 
     made: list[Literal]
@@ -147,8 +147,8 @@ class Choice:
 
 @dataclass
 class Start:
-    """The initial states, the arguments of init with their types, and the conditions for valid
-    choices (`valid`).
+    """The initial states, the arguments of init with their types,
+    and the conditions for valid choices (`valid`).
     """
 
     state: Variables
@@ -158,8 +158,8 @@ class Start:
 
 @dataclass
 class Taken:
-    """An action within a step: the literal that is true if the step takes it, its arguments, and
-    its condition.
+    """An action within a step: the literal that is true if the step takes it, its arguments,
+    and its condition.
     """
 
     action: ir.Action
@@ -177,8 +177,8 @@ class Move:
     actions: list[Taken]
     valid: list[Literal]
     undefined: Literal
-    """The action that is taken evaluates an expression without a value. The state after it then has
-    no meaning.
+    """The action that is taken evaluates an expression without a value.
+    The state after it then has no meaning.
     """
 
     def decode(self, domains: Domains, answer: Answer) -> Step:

@@ -18,8 +18,8 @@ from model_check.histories.history import Operation, Value, shown
 from model_check.histories.models import Model
 
 UNOBSERVED = "(first value)"
-"""Stands for a first value that no operation observes. In a history with this text, it gets more
-parentheses.
+"""Stands for a first value that no operation observes.
+In a history with this text, it gets more parentheses.
 """
 
 

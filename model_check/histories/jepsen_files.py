@@ -61,8 +61,8 @@ class Event:
 
 
 def logged_events(file: InputFile) -> Iterator[Event]:
-    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix, and perhaps an error at
-    the end.
+    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix,
+    and perhaps an error at the end.
     """
     has_any = False
     for line, text in file:

@@ -1,5 +1,5 @@
-"""The sequential objects with which a history is compared: a register with compare-and-set, and a
-key-value store.
+"""The sequential objects with which a history is compared:
+a register with compare-and-set, and a key-value store.
 
 A model is a deterministic automaton for one key. Keys are independent objects, and a history is
 linearizable if and only if its part for each object is (Herlihy and Wing, *Linearizability: A
@@ -82,8 +82,8 @@ class Model(ABC):
 
     @abstractmethod
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A test for values: can some operation distinguish this value, or a value that it creates
-        from it, from others?
+        """A test for values: can some operation distinguish this value,
+        or a value that it creates from it, from others?
 
         The search treats all other values as one state, because every operation rejects, overwrites
         and keeps them alike.
@@ -91,13 +91,13 @@ class Model(ABC):
 
     @abstractmethod
     def required(self, operation: Operation) -> tuple[Value, ...]:
-        """The value that must be present for a finished operation to return its result, if there is
-        only one.
+        """The value that must be present for a finished operation to return its result,
+        if there is only one.
         """
 
     def rules_out(self, operation: Operation) -> bool:
-        """Whether a finished operation fits several values but not all, so that it only shows which
-        value was absent.
+        """Whether a finished operation fits several values but not all,
+        so that it only shows which value was absent.
         """
         return False
 
@@ -107,13 +107,13 @@ class Model(ABC):
 
     @abstractmethod
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """All values that a key may have had before its operations, if one of them can have
-        observed that value.
+        """All values that a key may have had before its operations,
+        if one of them can have observed that value.
         """
 
     def fault(self, operation: Operation) -> str | None:
-        """What is wrong with an operation that does not belong to this model; None if
-        nothing is.
+        """What is wrong with an operation that does not belong to this model;
+        None if nothing is.
         """
         arity = self.functions.get(operation.function)
         if arity is None:
@@ -179,8 +179,8 @@ class Register(Model):
         return new if state == expected else state
 
     def only_observes(self, operation: Operation) -> bool:
-        """True for a read, for a cas that did not swap, and for a cas that swapped a value for
-        itself.
+        """True for a read, for a cas that did not swap,
+        and for a cas that swapped a value for itself.
         """
         if operation.function == "cas":
             return operation.result is False or operation.arguments[0] == operation.arguments[1]
@@ -281,8 +281,8 @@ class KeyValue(Model):
         return text if operation.function == "put" else f"{state}{text}"
 
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A text can be observed, directly or after appends, if a result of some get begins with
-        it.
+        """A text can be observed, directly or after appends,
+        if a result of some get begins with it.
         """
         seen = sorted(
             {str(operation.result) for operation in operations if operation.function == "get"}
@@ -325,8 +325,8 @@ class KeyValue(Model):
         return sources_of
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """The beginnings of the texts that the first gets returned: the rest was appended before
-        them.
+        """The beginnings of the texts that the first gets returned:
+        the rest was appended before them.
 
         The get that observes the first value comes before all others, and before all puts.
         """

@@ -1,5 +1,5 @@
-"""Finds updates that finished operations still need: the only one that can create an observed
-value.
+"""Finds updates that finished operations still need:
+the only one that can create an observed value.
 
 If clients write distinct values, an observed value has one source. This is an update that exists
 once, and that creates the value from any predecessor or from one only. The same may hold for this

@@ -63,8 +63,8 @@ class _Option(NamedTuple):
 
 @dataclass(slots=True)
 class _Frame:
-    """A configuration on the path to the present one: its state, the operation placed there, and
-    the remaining options.
+    """A configuration on the path to the present one:
+    its state, the operation placed there, and the remaining options.
     """
 
     low: int
@@ -77,8 +77,8 @@ class _Frame:
 
 @dataclass(frozen=True)
 class Stuck:
-    """How far the search got: the first `returns` operations to return were placed, and never one
-    more.
+    """How far the search got: the first `returns` operations to return were placed,
+    and never one more.
 
     Each of `orders` places all of these, and perhaps some others. Then no operation can come next.
     The orders end in different states. Only some of them are kept.
@@ -100,8 +100,8 @@ class Search:
     def __init__(
         self, operations: Sequence[Operation], model: Model, *, ahead: bool = True
     ) -> None:
-        """`ahead=False` disables the reductions that look ahead in the history, so that the search
-        ends no earlier than necessary.
+        """`ahead=False` disables the reductions that look ahead in the history,
+        so that the search ends no earlier than necessary.
         """
         happened = [
             o
@@ -138,8 +138,8 @@ class Search:
         self._dead_ends: dict[int, list[int]] = {}
 
     def _prepare_states(self) -> None:
-        """Number the states, and give equal operations one kind, so that each step is computed once
-        for each state and kind.
+        """Number the states, and give equal operations one kind,
+        so that each step is computed once for each state and kind.
         """
         kinds: dict[tuple[object, ...], int] = {}
         self._kind = [
@@ -233,8 +233,8 @@ class Search:
         return [self.operations[frame.placed] for frame in stack]
 
     def _state_without(self, stack: list[_Frame]) -> int | None:
-        """The state before the last placed operation if that one is unknown: it might as well not
-        have happened.
+        """The state before the last placed operation if that one is unknown:
+        it might as well not have happened.
         """
         return stack[-1].state if stack and self._is_unknown[stack[-1].placed] else None
 
@@ -308,8 +308,8 @@ class Search:
         return False
 
     def _note_dead_end(self, state: int, stack: list[_Frame]) -> None:
-        """Store the path to a configuration without a next operation, if no other path
-        got further.
+        """Store the path to a configuration without a next operation,
+        if no other path got further.
         """
         reached = self._urgency[self._returns.next[self._end]]
         if reached > self._furthest:

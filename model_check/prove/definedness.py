@@ -48,14 +48,8 @@ class Definedness:
             case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
                 parts = [self.undefined(condition, frame, ground)]
                 for truth, branch in ((True, then), (False, otherwise)):
-                    parts.append(
-                        fold_and(
-                            [
-                                self.formulas.holds(condition, frame, truth, ground),
-                                self.undefined(branch, frame, ground),
-                            ]
-                        )
-                    )
+                    taken = self.formulas.holds(condition, frame, truth, ground)
+                    parts.append(fold_and([taken, self.undefined(branch, frame, ground)]))
                 return fold_or(parts)
             case (
                 ir.Quantifier(body=body)
@@ -76,12 +70,8 @@ class Definedness:
                 return self._over((binder,), frame, ground, lambda _: FALSE)
             case ir.Call(helper=helper, arguments=arguments, primed=primed):
                 inner = frame.enter(helper, arguments, primed)
-                return fold_or(
-                    [
-                        *(self.undefined(a, frame, ground) for a in arguments),
-                        self.undefined(helper.body, inner, ground),
-                    ]
-                )
+                parts = [self.undefined(a, frame, ground) for a in arguments]
+                return fold_or([*parts, self.undefined(helper.body, inner, ground)])
             case ir.LetIn(name=name, value=value, body=body):
                 return fold_or(
                     [

@@ -149,12 +149,8 @@ class Formulas(Comparisons):
             case ir.IsNone(option=option):
                 return self.value_as(Optional, option, frame, naming).none
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right):
-                return signed(
-                    operator == "==",
-                    self._same(
-                        self.value(left, frame, naming), self.value(right, frame, naming), naming
-                    ),
-                )
+                one, other = self.value(left, frame, naming), self.value(right, frame, naming)
+                return signed(operator == "==", self._same(one, other, naming))
             case ir.Compare(operator=">" | ">="):
                 return self.exact(expr.ascending, frame, naming)
             case ir.Compare(operator=operator, left=left, right=right) if isinstance(

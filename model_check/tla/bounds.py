@@ -39,24 +39,8 @@ def stays(translate: Translator, node: ir.Expr) -> Piece:
             assert isinstance(of.type, SortType)
             within = tla.infix("<=", tla.RELATION, translate(node), greatest(of.type))
             return tla.conjunction(stays(translate, of), stays(translate, by), within)
-        case ir.Append(sequence=sequence, entry=entry):
-            assert isinstance(sequence.type, SeqType)
-            room = tla.infix(
-                "<",
-                tla.RELATION,
-                tla.application("Len", [translate(sequence)]),
-                atom(f"Max{sequence.type.index.name}"),
-            )
-            return tla.conjunction(stays(translate, sequence), stays(translate, entry), room)
-        case ir.Concat(left=left, right=right):
-            assert isinstance(left.type, SeqType)
-            length = tla.infix(
-                "+",
-                tla.PLUS,
-                *(tla.application("Len", [translate(part)]) for part in (left, right)),
-            )
-            room = tla.infix("<=", tla.RELATION, length, atom(f"Max{left.type.index.name}"))
-            return tla.conjunction(stays(translate, left), stays(translate, right), room)
+        case ir.Append() | ir.Concat():
+            return _growth(translate, node)
         case ir.Junction(operator=operator, operands=operands):
             return _junction(translate, operator, operands)
         case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
@@ -87,19 +71,38 @@ def stays(translate: Translator, node: ir.Expr) -> Piece:
         case ir.Call(helper=helper, arguments=arguments):
             return _call(translate, helper, arguments)
         case ir.Quantifier() | ir.First():
-            # CPython stops at the first element that decides the result, or that leaves the scope.
-            binder, _ = _sought(node)
-            name, domain, within, decides = candidates(translate, node)
-            last = tla.application(
-                translate.operators.library("FirstOf"),
-                [tla.set_of(tla.bound(name, domain), tla.implies(within, decides))],
-            )
-            return tla.conjunction(
-                _parts(translate, binder.domain),
-                tla.quantified("\\A", [tla.bound(name, last)], within),
-            )
+            return _search(translate, node)
         case _:
             return _parts(translate, node)
+
+
+def _growth(translate: Translator, node: ir.Append | ir.Concat) -> Piece:
+    """The condition under which a longer sequence still fits."""
+    old, added = (
+        (node.sequence, node.entry) if isinstance(node, ir.Append) else (node.left, node.right)
+    )
+    assert isinstance(old.type, SeqType)
+    length, most = tla.application("Len", [translate(old)]), atom(f"Max{old.type.index.name}")
+    if isinstance(node, ir.Append):
+        room = tla.infix("<", tla.RELATION, length, most)
+    else:
+        length = tla.infix("+", tla.PLUS, length, tla.application("Len", [translate(added)]))
+        room = tla.infix("<=", tla.RELATION, length, most)
+    return tla.conjunction(stays(translate, old), stays(translate, added), room)
+
+
+def _search(translate: Translator, node: ir.Quantifier | ir.First) -> Piece:
+    # CPython stops at the first element that decides the result, or that leaves the scope.
+    binder, _ = _sought(node)
+    name, domain, within, decides = candidates(translate, node)
+    last = tla.application(
+        translate.operators.library("FirstOf"),
+        [tla.set_of(tla.bound(name, domain), tla.implies(within, decides))],
+    )
+    return tla.conjunction(
+        _parts(translate, binder.domain),
+        tla.quantified("\\A", [tla.bound(name, last)], within),
+    )
 
 
 def _parts(translate: Translator, node: ir.Expr | ir.Domain) -> Piece:
@@ -125,8 +128,8 @@ def _junction(translate: Translator, operator: str, operands: tuple[ir.Expr, ...
 def candidates(
     translate: Translator, node: ir.Quantifier | ir.First
 ) -> tuple[str, Piece, Piece, Piece]:
-    """Of the first binder of `all`, `any` or `first`: its name, its domain, whether an element
-    stays within the scope, and whether it decides.
+    """Of the first binder of `all`, `any` or `first`:
+    its name, its domain, whether an element stays within the scope, and whether it decides.
     """
     binder, tests = _sought(node)
     with translate.scope():

@@ -190,8 +190,8 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:
-    """Commented lines that a user can activate: constraints, and witnesses as properties that TLC
-    should find violated.
+    """Commented lines that a user can activate:
+    constraints, and witnesses as properties that TLC should find violated.
     """
     lines = [f"\\* CONSTRAINT {c.name}" for c in protocol.of_kind("constraint")]
     lines += [

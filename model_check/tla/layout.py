@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 WIDTH = 92
-"""The greatest length of a line in characters, without the indentation around the piece. Longer
-lines are broken.
+"""The greatest length of a line in characters, without the indentation around the piece.
+Longer lines are broken.
 """
 
 ATOM, POSTFIX, TIMES, PLUS, RANGE, SETS, RELATION, NOT, JUNCTION, IMPLIES, OPEN = (

@@ -1,5 +1,5 @@
-"""The operators that exported modules define if they use them: sequences with absolute positions,
-and small helpers.
+"""The operators that exported modules define if they use them:
+sequences with absolute positions, and small helpers.
 """
 
 from __future__ import annotations

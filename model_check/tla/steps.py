@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Held:
-    """The present value of a variable: a base, entries stored over it (the last one wins), and
-    added elements.
+    """The present value of a variable:
+    a base, entries stored over it (the last one wins), and added elements.
     """
 
     base: Piece
@@ -309,8 +309,8 @@ class Stepper:
         self.path = path
 
     def _merge(self, condition: Piece, statement: ir.If) -> None:
-        """Translate a branch with statements after it: each variable's value depends on the
-        condition.
+        """Translate a branch with statements after it:
+        each variable's value depends on the condition.
         """
         if not self.translate.cheap(condition):
             condition = self._define("taken", condition)
@@ -372,8 +372,8 @@ class Stepper:
             self.state[variable] = Held(value, comments=after[variable].comments)
 
     def _keys(self, variable: str, given: dict[int, str]) -> tuple[list[Piece], list[Piece]]:
-        """Names for the keys of a variable, new ones unless they are given by position; and the
-        same with their domains.
+        """Names for the keys of a variable, new ones unless they are given by position;
+        and the same with their domains.
         """
         sorts = self.protocol.ir.variable(variable).keys
         names = [
@@ -461,8 +461,8 @@ def formula(
 
 
 def leaving(path: Path) -> Piece:
-    """The condition under which a step would leave the scope: the guards before that place are
-    true, and the limit is passed. FALSE if it never does.
+    """The condition under which a step would leave the scope:
+    the guards before that place are true, and the limit is passed. FALSE if it never does.
     """
     found = tla.FALSE
     if path.branch is not None:

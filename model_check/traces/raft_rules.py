@@ -101,6 +101,6 @@ OFTEN: Final = {
     ),
     CHANGE_AFTER_COMMIT: "the leader does not note that a change is under way",
 }
-"""How implementations break a rule. Each of these mistakes was found in a Raft that people can
-install.
+"""How implementations break a rule.
+Each of these mistakes was found in a Raft that people can install.
 """

@@ -1,5 +1,5 @@
-"""Checks a trace file: detects its format, reads it, and compares it with the spec for
-that format.
+"""Checks a trace file: detects its format, reads it,
+and compares it with the spec for that format.
 """
 
 from __future__ import annotations

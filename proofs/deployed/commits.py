@@ -79,8 +79,8 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("counts")
     def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged a counted entry. If the leader is a part of it, it cannot lose
-        the entry.
+        """A quorum has acknowledged a counted entry.
+        If the leader is a part of it, it cannot lose the entry.
         """
         return all(
             self.decides(
@@ -358,8 +358,8 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("commitment")
     def counted_entries_are_intact(self) -> bool:
-        """An entry that a leader may count has no spoiler. The `<=` makes the prover give the
-        spoiler a name.
+        """An entry that a leader may count has no spoiler.
+        The `<=` makes the prover give the spoiler a name.
         """
         return all(
             self.spoiler[t, i] == 0 and self.spoiler[t, i] <= t

@@ -140,8 +140,8 @@ class DeployedHistory(RaftProof, DeployedRaft):
         )
 
     def pass_on(self, n: Node, last: Index) -> None:
-        """Begin the log of a term without a leader. Whoever wins it will have these committed
-        entries.
+        """Begin the log of a term without a leader.
+        Whoever wins it will have these committed entries.
         """
         if not self.started(self.current_term[n]):
             self.leader_log[self.current_term[n]] = self.leader_log[self.current_term[n]].extend(

@@ -61,8 +61,8 @@ class EtcdNodes(Protocol):
     config: Volatile[Map[Node, Config]]
     """The members, by the entries that it has applied."""
     applied: Volatile[Map[Node, Index]]
-    """The last change of members that it has applied, or the position of the configuration it began
-    with.
+    """The last change of members that it has applied,
+    or the position of the configuration it began with.
     """
     handed_out: Volatile[Map[Node, Index]]
     """The application was given the entries up to here to apply."""
@@ -107,8 +107,8 @@ class EtcdNodes(Protocol):
     unwritten: Map[Node, Slot]
     """How many writes a node has in its queue."""
     known_commits: Set[KnownCommit]
-    """Commit indices that a node may find on its disk with what it holds or will hold: any of those
-    handed over with it.
+    """Commit indices that a node may find on its disk with what it holds or will hold:
+    any of those handed over with it.
     """
 
     # Messages: made, waiting for a disk, on their way.
@@ -121,8 +121,8 @@ class EtcdNodes(Protocol):
     reached: Set[Reached]
     """Terms in which nodes have sent messages, also of kinds that are left out here."""
 
-    # What the cluster was set up with, and the applications' record of configurations, for
-    # snapshots and restarts.
+    # What the cluster was set up with,
+    # and the applications' record of configurations, for snapshots and restarts.
     founding: Seq[Index, Entry]
     """The entries that a founding node begins with."""
     founders: Config
@@ -138,8 +138,8 @@ class EtcdNodes(Protocol):
     """What each leader has committed."""
 
     def init(self, voters: Set[Node], learners: Set[Node], founded: bool) -> None:
-        """Disks are empty but for the configuration, which the founders know or will be founded
-        with (section 4.4); others know of none.
+        """Disks are empty but for the configuration,
+        which the founders know or will be founded with (section 4.4); others know of none.
         """
         require(voters != Set())
         require(voters & learners == Set())
@@ -235,8 +235,8 @@ class EtcdNodes(Protocol):
 
     @action
     def ask(self, n: Node, p: Node) -> None:
-        """Candidate n asks voter p for its vote; it votes for itself once that is on its
-        own disk.
+        """Candidate n asks voter p for its vote;
+        it votes for itself once that is on its own disk.
         """
         require(p in self.asking[n])
         self.asking[n] -= {p}
@@ -278,8 +278,8 @@ class EtcdNodes(Protocol):
 
     @action
     def become_leader(self, n: Node) -> None:
-        """Candidate n wins the election, with a majority of each set of voters (sections 3.4 and
-        4.3).
+        """Candidate n wins the election, with a majority of each set of voters
+        (sections 3.4 and 4.3).
         """
         require(self.role[n] == Role.CANDIDATE)
         require(self.won(n), rule="leader needs a majority of votes")
@@ -308,8 +308,8 @@ class EtcdNodes(Protocol):
 
     @action
     def abdicate(self, n: Node) -> None:
-        """Leader n steps down in its own term: it cannot reach a majority (CheckQuorum), or is no
-        longer a voter (section 4.2.2).
+        """Leader n steps down in its own term:
+        it cannot reach a majority (CheckQuorum), or is no longer a voter (section 4.2.2).
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -344,8 +344,8 @@ class EtcdNodes(Protocol):
 
     @action
     def hear_of_term(self, n: Node, x: Reached) -> None:
-        """Node n learns of a later term from a message that this spec leaves out (pre-votes,
-        leadership transfer, reads).
+        """Node n learns of a later term from a message that this spec leaves out
+        (pre-votes, leadership transfer, reads).
         """
         require(x in self.reached)
         require(x.node != n)
@@ -371,8 +371,8 @@ class EtcdNodes(Protocol):
 
     @action
     def ready(self, n: Node) -> None:
-        """Node n hands over its writes and messages (Ready); a vote or an acknowledgement waits
-        until its write is done.
+        """Node n hands over its writes and messages (Ready);
+        a vote or an acknowledgement waits until its write is done.
         """
         require(self.idle(n))
         disk = Disk(
@@ -420,8 +420,8 @@ class EtcdNodes(Protocol):
 
     @action
     def vouch_for_commit(self, n: Node, i: Index) -> None:
-        """The application of node n stores on disk that entries up to i are applied, and so that
-        they are committed.
+        """The application of node n stores on disk that entries up to i are applied,
+        and so that they are committed.
         """
         require(i > 0)
         require(i <= self.handed_out[n])
@@ -431,8 +431,8 @@ class EtcdNodes(Protocol):
 
     @action("{n} restarts")
     def restart(self, n: Node, k: KnownCommit, compacted: Index, c: ConfigAt) -> None:
-        """Node n crashes and restarts with what is on its disk, and a commit index; c is the
-        application's configuration.
+        """Node n crashes and restarts with what is on its disk, and a commit index;
+        c is the application's configuration.
         """
         require(k in self.known_commits)
         require(c in self.configs)
@@ -451,8 +451,8 @@ class EtcdNodes(Protocol):
     def restart_torn(
         self, n: Node, w: Write, last: Index, k: KnownCommit, compacted: Index, c: ConfigAt
     ) -> None:
-        """Node n crashes during a write: some or all of the new entries are on its disk, but
-        nothing else.
+        """Node n crashes during a write:
+        some or all of the new entries are on its disk, but nothing else.
         """
         require(w in self.writes)
         require(k in self.known_commits)
@@ -462,16 +462,16 @@ class EtcdNodes(Protocol):
         require(k.node == n)
         require(k.slot == 0)
         disk = self.disk[n]
-        # A snapshot in it would be there as a whole; what its application has dropped, it held
-        # before.
+        # A snapshot in it would be there as a whole;
+        # what its application has dropped, it held before.
         require(w.disk.compacted <= disk.log.last)
         require(
             all(w.disk.log[i] == disk.log[i] for i in disk.log.indices() if i <= w.disk.compacted)
         )
         require(last <= w.disk.log.last)
         require(k.commit <= last)
-        # Entries are written from the first new one on, and the first one takes away those that it
-        # replaces.
+        # Entries are written from the first new one on,
+        # and the first one takes away those that it replaces.
         require(
             all(
                 i <= last or (i <= w.disk.log.last and w.disk.log[i] != disk.log[i])
@@ -501,8 +501,8 @@ class EtcdNodes(Protocol):
     def come_back(
         self, n: Node, disk: Disk, commit: Index, last: Index, compacted: Index, c: ConfigAt
     ) -> None:
-        """Begin again from what a disk holds, of the log the entries up to last; what had not left
-        is lost.
+        """Begin again from what a disk holds, of the log the entries up to last;
+        what had not left is lost.
         """
         # The application had applied what it dropped.
         require(disk.compacted <= compacted)
@@ -543,8 +543,8 @@ class EtcdNodes(Protocol):
         self.network -= Set({m for m in self.network if m.source == n and m.target == n})
 
     def step_down(self, n: Node) -> None:
-        """Be a follower that knows of no leader, and forget what only candidates and
-        leaders need.
+        """Be a follower that knows of no leader,
+        and forget what only candidates and leaders need.
         """
         self.role[n] = Role.FOLLOWER
         self.lead[n] = None
@@ -573,8 +573,8 @@ class EtcdNodes(Protocol):
         )
 
     def waits(self, m: Message, slot: Slot) -> bool:
-        """Whether a message waits for a write: one that promises what its sender must remember, a
-        vote, or that it holds entries.
+        """Whether a message waits for a write:
+        one that promises what its sender must remember, a vote, or that it holds entries.
         """
         return (
             slot > 0
@@ -605,8 +605,8 @@ class EtcdNodes(Protocol):
         )
 
     def first_config(self, n: Node) -> Config:
-        """The configuration that node n begins with: a founder knows it already, or is founded with
-        it, and others know of none.
+        """The configuration that node n begins with:
+        a founder knows it already, or is founded with it, and others know of none.
         """
         return (
             self.founders if self.founding.last == 0 and self.names(self.founders, n) else nobody()
@@ -631,8 +631,8 @@ class EtcdNodes(Protocol):
         )
 
     def suffice(self, n: Node, members: Set[Node]) -> bool:
-        """Whether members decide in the eyes of node n: majorities of both voters' sets of a joint
-        configuration (section 4.3).
+        """Whether members decide in the eyes of node n:
+        majorities of both voters' sets of a joint configuration (section 4.3).
         """
         config = self.config[n]
         both = (
@@ -643,8 +643,8 @@ class EtcdNodes(Protocol):
         return is_majority(members, config.incoming) and both
 
     def grants_vote(self, n: Node, m: Message) -> bool:
-        """Whether node n votes for the candidate: its vote is free, it knows no leader, and the
-        candidate's log is as up to date (section 3.6.1).
+        """Whether node n votes for the candidate: its vote is free, it knows no leader,
+        and the candidate's log is as up to date (section 3.6.1).
         """
         # A second vote in a term could elect a second leader.
         free = (

@@ -1,5 +1,5 @@
-"""The properties of etcd's Raft: what must hold, what must be possible, and what bounds
-a search.
+"""The properties of etcd's Raft:
+what must hold, what must be possible, and what bounds a search.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ from spec.language import Scope, Set, action_property, constraint, invariant, la
 
 
 class EtcdRaft(EtcdReplication):
-    """Raft as etcd's library implements it, with membership changes, snapshots and writes
-    to disk.
+    """Raft as etcd's library implements it,
+    with membership changes, snapshots and writes to disk.
     """
 
     # One node by itself: with several, a search ends only within bounds.
@@ -258,8 +258,8 @@ class EtcdRaft(EtcdReplication):
         )
 
     def is_busy(self, n: Node) -> bool:
-        """Whether node n is in the middle of something, or has made messages that it has
-        not sent.
+        """Whether node n is in the middle of something,
+        or has made messages that it has not sent.
         """
         return not self.idle(n) or any(m.source == n for m in self.queued)
 
@@ -267,7 +267,7 @@ class EtcdRaft(EtcdReplication):
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed; F = follower, P =
-        pre-candidate, C = candidate.
+        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed;
+        F = follower, P = pre-candidate, C = candidate.
         """
         return f"{self.role[n].name[0]}{self.term[n]} {self.log[n].last} c{self.commit[n]}"

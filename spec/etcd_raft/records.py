@@ -13,8 +13,8 @@ class Node(Sort):
 
 
 class Slot(Ordered, zero=True):
-    """A place in a node's queue of writes: 0 is what its disk holds, 1 the write that
-    comes next.
+    """A place in a node's queue of writes:
+    0 is what its disk holds, 1 the write that comes next.
     """
 
 
@@ -42,8 +42,8 @@ class Kind(Enum):
 
 
 class Progress(Enum):
-    """How a leader sends entries to a member: one AppendEntries at a time, many, or none because it
-    needs a snapshot.
+    """How a leader sends entries to a member:
+    one AppendEntries at a time, many, or none because it needs a snapshot.
     """
 
     PROBE = 0
@@ -53,8 +53,8 @@ class Progress(Enum):
 
 @record
 class Config:
-    """Who is a member (section 4.1): voters, of a joint configuration also those before it
-    (section 4.3), and learners.
+    """Who is a member (section 4.1):
+    voters, of a joint configuration also those before it (section 4.3), and learners.
     """
 
     incoming: Set[Node]
@@ -65,8 +65,8 @@ class Config:
 
 @record
 class Change:
-    """A change of the members: who is to be a voter, a learner, none of them; by way of a joint
-    configuration, or out of one.
+    """A change of the members: who is to be a voter, a learner, none of them;
+    by way of a joint configuration, or out of one.
     """
 
     voters: Set[Node]
@@ -86,8 +86,8 @@ class Entry:
 
 @record
 class Message:
-    """A message, with the fields of the library's; entries keep their positions, and a snapshot is
-    all the entries that it stands for.
+    """A message, with the fields of the library's;
+    entries keep their positions, and a snapshot is all the entries that it stands for.
     """
 
     kind: Kind
@@ -112,8 +112,8 @@ class Held:
 
 @record
 class Disk:
-    """What a node must not forget in a crash, for its answers promise it, and where its
-    log begins.
+    """What a node must not forget in a crash, for its answers promise it,
+    and where its log begins.
     """
 
     term: Term
@@ -133,8 +133,8 @@ class Write:
 
 @record
 class KnownCommit:
-    """A commit index that a node has handed over with the write in that place of its queue, or
-    after it; it is not waited for.
+    """A commit index that a node has handed over with the write in that place of its queue,
+    or after it; it is not waited for.
     """
 
     node: Node

@@ -33,8 +33,8 @@ class EtcdReplication(EtcdNodes):
 
     @action("{m.source} -> {n}  {m.kind}, term {m.term}")
     def receive(self, n: Node, m: Message) -> None:
-        """Node n receives a message; what it must then do before anything else is noted in
-        `handling` and `recount`.
+        """Node n receives a message;
+        what it must then do before anything else is noted in `handling` and `recount`.
         """
         require(m in self.network)
         require(m.target == n)
@@ -46,15 +46,15 @@ class EtcdReplication(EtcdNodes):
             self.handling[n] = m
         elif m.term == self.term[n]:
             self.take_in(n, m)
-        # A request of an earlier term may be answered, to depose its sender; all else of earlier
-        # terms is ignored.
+        # A request of an earlier term may be answered, to depose its sender;
+        # all else of earlier terms is ignored.
         elif m.kind in (Kind.APPEND, Kind.HEARTBEAT) or not in_force("ignore stale-term messages"):
             self.handling[n] = m
 
     @action
     def drop(self, n: Node) -> None:
-        """Node n ignores a message: a request of an earlier term, or a candidate while it hears
-        from its leader (section 4.2.3).
+        """Node n ignores a message: a request of an earlier term,
+        or a candidate while it hears from its leader (section 4.2.3).
         """
         m = self.handling[n]
         require(m is not None)
@@ -68,8 +68,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def propose(self, n: Node) -> None:
-        """Leader n appends a command, or the empty entry that starts its term (sections 3.5 and
-        6.4).
+        """Leader n appends a command, or the empty entry that starts its term
+        (sections 3.5 and 6.4).
         """
         require(self.opening[n] or self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -88,8 +88,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def send_append(self, n: Node, p: Node, last: Index) -> None:
-        """Leader n sends AppendEntries to member p: its entries from next_index up to last, or
-        none.
+        """Leader n sends AppendEntries to member p:
+        its entries from next_index up to last, or none.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -140,8 +140,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def answer_append(self, n: Node) -> None:
-        """Follower n stores the leader's entries, or answers where its log may agree with the
-        leader's (section 3.5).
+        """Follower n stores the leader's entries,
+        or answers where its log may agree with the leader's (section 3.5).
         """
         m = self.handling[n]
         require(m is not None)
@@ -237,8 +237,8 @@ class EtcdReplication(EtcdNodes):
         """Leader n finds nothing more to commit."""
         require(self.role[n] == Role.LEADER)
         require(self.recount[n])
-        # The next entry that could be committed lacks a majority, or is of an earlier term, as are
-        # then all that have one.
+        # The next entry that could be committed lacks a majority, or is of an earlier term,
+        # as are then all that have one.
         require(
             self.commit[n] == self.log[n].last
             or not self.agreed(n, self.commit[n] + 1)
@@ -252,8 +252,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def report_unreachable(self, n: Node, p: Node) -> None:
-        """Leader n learns that a message to member p was lost, and sends again from the last entry
-        that p acknowledged.
+        """Leader n learns that a message to member p was lost,
+        and sends again from the last entry that p acknowledged.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -298,8 +298,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def refuse_change(self, n: Node) -> None:
-        """Leader n drops a change because too many entries are uncommitted, but then waits as if it
-        had appended it.
+        """Leader n drops a change because too many entries are uncommitted,
+        but then waits as if it had appended it.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -309,8 +309,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def apply_change(self, n: Node) -> None:
-        """Node n applies the next membership change in its log; a leader then checks again what is
-        committed.
+        """Node n applies the next membership change in its log;
+        a leader then checks again what is committed.
         """
         require(self.idle(n))
         i = self.next_change(n)
@@ -324,8 +324,8 @@ class EtcdReplication(EtcdNodes):
         require(self.config[n].outgoing != Set() or not change.leave)
         after = self.changed(self.config[n], change)
         require(after.incoming != Set())
-        # Majorities before and after it intersect where one voter comes or goes; founding entries
-        # change nothing.
+        # Majorities before and after it intersect where one voter comes or goes;
+        # founding entries change nothing.
         moved = (after.incoming - self.config[n].incoming) | (
             self.config[n].incoming - after.incoming
         )
@@ -350,8 +350,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def ignore_change(self, n: Node) -> None:
-        """The application of node n rejects a committed change by not applying it, as every other
-        node then does.
+        """The application of node n rejects a committed change by not applying it,
+        as every other node then does.
         """
         require(self.idle(n))
         i = self.next_change(n)
@@ -364,8 +364,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def skip_founding_change(self, n: Node) -> None:
-        """The application of node n skips a founding entry, because the node started with all of
-        them.
+        """The application of node n skips a founding entry,
+        because the node started with all of them.
         """
         i = self.next_change(n)
         require(i is not None)
@@ -414,8 +414,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def send_later_snapshot(self, n: Node, m: Message, last: Index) -> None:
-        """The application of node n replaces the library's snapshot by a later one of its own, and
-        sends that.
+        """The application of node n replaces the library's snapshot by a later one of its own,
+        and sends that.
         """
         require(m in self.network)
         require(m.source == n)
@@ -440,8 +440,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def report_snapshot(self, n: Node, p: Node, arrived: bool) -> None:
-        """Leader n learns whether a snapshot reached member p, and sends next from after it or from
-        p's last acknowledged entry.
+        """Leader n learns whether a snapshot reached member p,
+        and sends next from after it or from p's last acknowledged entry.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -471,8 +471,8 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def answer_snapshot(self, n: Node) -> None:
-        """Follower n answers a snapshot: it has restored it, already had its last entry, or did not
-        need it.
+        """Follower n answers a snapshot:
+        it has restored it, already had its last entry, or did not need it.
         """
         m = self.handling[n]
         require(m is not None)
@@ -525,8 +525,8 @@ class EtcdReplication(EtcdNodes):
                 self.note_match(n, m.source, m)
 
     def note_match(self, n: Node, p: Node, m: Message) -> None:
-        """Member p holds the leader's log up to a position, as far as is known for the
-        first time.
+        """Member p holds the leader's log up to a position,
+        as far as is known for the first time.
         """
         moved = m.index > self.match_index[n, p]
         probed = self.progress[n, p] == Progress.PROBE and m.index == self.match_index[n, p]
@@ -545,8 +545,8 @@ class EtcdReplication(EtcdNodes):
                 self.pending_snapshot[n, p] = Index(0)
 
     def back_off(self, n: Node, p: Node, m: Message) -> None:
-        """Member p refused an AppendEntries: go back to where its log may agree, never below what
-        it is known to hold (section 3.5).
+        """Member p refused an AppendEntries:
+        go back to where its log may agree, never below what it is known to hold (section 3.5).
         """
         if self.progress[n, p] == Progress.REPLICATE:
             if m.index > self.match_index[n, p]:
@@ -577,8 +577,8 @@ class EtcdReplication(EtcdNodes):
         self.commit[n] = max(self.commit[n], min(m.commit, covered))
 
     def install(self, n: Node, i: Index, after: Config) -> None:
-        """Put a configuration in force at node n; a leader forgets removed members and begins to
-        probe new ones.
+        """Put a configuration in force at node n;
+        a leader forgets removed members and begins to probe new ones.
         """
         # All nodes apply the same; founding entries are applied a second time, on top of the
         # founders.
@@ -653,8 +653,8 @@ class EtcdReplication(EtcdNodes):
         )
 
     def changed(self, config: Config, change: Change) -> Config:
-        """The configuration after a change; who becomes a learner but still counts as a voter has
-        to wait for the end of the joint one.
+        """The configuration after a change;
+        who becomes a learner but still counts as a voter has to wait for the end of the joint one.
         """
         outgoing = config.incoming if change.joint else Set()
         incoming = (config.incoming | change.voters) - change.removed - change.learners

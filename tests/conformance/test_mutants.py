@@ -41,9 +41,8 @@ def test_a_planted_mistake_is_found(mutant):
         "only the run of a duty is not shortened"
     )
     with limits_restored():
-        exec(
-            found.result["reproduction"], {}
-        )  # the run shows the mistake and nothing else: correct code passes it
+        # The run shows the mistake and nothing else: correct code passes it.
+        exec(found.result["reproduction"], {})
 
 
 def test_the_function_of_every_mistake_exists():

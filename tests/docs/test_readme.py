@@ -165,9 +165,8 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    needs_a_repository = {
-        "ionian refine impl raft --against HEAD"
-    }  # test_check_a_refactor.py runs it
+    # test_check_a_refactor.py runs it.
+    needs_a_repository = {"ionian refine impl raft --against HEAD"}
     assert set(SHOWN) <= set(COMMANDS) | needs_a_repository
 
 

@@ -116,9 +116,8 @@ def test_other_ways_to_break_it_are_found_too(
     monkeypatch.chdir(tmp_path)
     assert text in TOY
     for seed in range(1, 6):
-        with contextlib.suppress(
-            IndexError
-        ):  # a leader that believes what is not so may fall over it
+        # A leader that believes what is not so may fall over it.
+        with contextlib.suppress(IndexError):
             _run_toy(TOY.replace(text, instead).replace("seed=1", f"seed={seed}"), tmp_path)
         invalid_line = check_trace(Path("toy.ndjson")).invalid_line
         if invalid_line is not None:

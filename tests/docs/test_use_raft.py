@@ -45,9 +45,8 @@ def follow_the_terminals(python, folder, environment):
     for name in ("spec/__init__", "z3", "llvmlite", "numpy"):
         (folder / f"{name}.py").write_text("raise SystemExit(f'{__name__} was imported')")
     program = folder / "counter.py"
-    program.write_text(
-        program.read_text().replace("folder=folder", "folder=folder, timeout=120")
-    )  # for busy machines
+    # For busy machines.
+    program.write_text(program.read_text().replace("folder=folder", "folder=folder, timeout=120"))
     terminals = {}
     with ExitStack() as stack:
         ports = [reserve_address(stack).split(":")[1] for _ in range(4)]

@@ -60,9 +60,8 @@ def test_a_state_that_is_too_costly_for_cpython_is_not_audited_and_the_verdict_s
     ],
 )
 def test_the_limit_ends_one_costly_state(command, changes, ionian, changed, tmp_path, monkeypatch):
-    monkeypatch.setenv(
-        "IONIAN_PROGRAM", "optimized"
-    )  # the optimizer must keep the test in the loop
+    # The optimizer must keep the test in the loop.
+    monkeypatch.setenv("IONIAN_PROGRAM", "optimized")
     path = changed("majorities_meet.py", FOUR_SETS | changes)
     status, text = ionian(
         f"check {path} --nodes 12 --max-time 2 {command.format(tmp_path / 'saved')}"

@@ -1,5 +1,5 @@
-"""An example of the tracer: three nodes of PySyncObj in one process, and a network that breaks
-connections.
+"""An example of the tracer: three nodes of PySyncObj in one process,
+and a network that breaks connections.
 
 pip install pysyncobj==0.3.17
 python pysyncobj_cluster.py SEED run.ndjson [BYTES IN A COMMAND]

@@ -1,5 +1,5 @@
-"""A toy Raft: three nodes, a network that loses, repeats and reorders messages, and disks that
-survive crashes.
+"""A toy Raft: three nodes, a network that loses, repeats and reorders messages,
+and disks that survive crashes.
 """
 
 import json
@@ -16,12 +16,13 @@ def log_line(line):
 
 class Node:
     def __init__(self, name):
+        # Term, vote and log are on the disk.
         self.name, self.term, self.voted_for, self.log = (
             name,
             0,
             None,
             [],
-        )  # term, vote and log are on the disk
+        )
         self.start()
 
     def start(self):

@@ -40,9 +40,8 @@ def take_as_given(replay: Replay, event: Event) -> None:
             given.deliver(event.wire, "queued")
     following = replay.following()
     if following is None or following.name != "Commit":
-        replay.run.assign(
-            "recount", n, False
-        )  # the node does not look for committed entries, so nothing waits for it
+        # The node does not look for committed entries, so nothing waits for it.
+        replay.run.assign("recount", n, False)
 
 
 class _Permissive(Replay):
@@ -133,8 +132,8 @@ class _Permissive(Replay):
         )
 
     def _set_log(self, n: Node, length: int) -> None:
-        """Give a node's log a length: with entries that it had before the line, or with unknown
-        ones.
+        """Give a node's log a length:
+        with entries that it had before the line, or with unknown ones.
         """
         log = self.run.peek("log", n)
         if length != len(log):
@@ -153,9 +152,8 @@ class _Permissive(Replay):
         ):
             run.assign(name, n, value)
         if role == Role.LEADER:
-            run.assign(
-                "handling", n, next(iter(run.peek("network")), None)
-            )  # a candidate wins when it has received a message
+            # A candidate wins when it has received a message.
+            run.assign("handling", n, next(iter(run.peek("network")), None))
             self.take("become_leader", n)
 
     def set_members(self, n: Node, voters: tuple[int, ...], old_voters: tuple[int, ...]) -> None:

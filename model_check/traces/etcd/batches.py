@@ -14,8 +14,8 @@ from model_check.traces.verdict import TraceMismatch
 from spec.etcd_raft.records import Node
 
 _UNTRACED: tuple[tuple[str, int], ...] = ()
-"""An untraced change that names no node: it ends a joint configuration, or only updates what the
-cluster stores about a node.
+"""An untraced change that names no node:
+it ends a joint configuration, or only updates what the cluster stores about a node.
 """
 
 

@@ -1,5 +1,5 @@
-"""Checks a trace of etcd/raft against `spec/etcd_raft/`: explains line after line, and backtracks
-if a line is invalid.
+"""Checks a trace of etcd/raft against `spec/etcd_raft/`:
+explains line after line, and backtracks if a line is invalid.
 
 Most lines have one explanation. The others are choices (`explanations.py`). If a line is invalid,
 the search returns to the latest choice on which this line depends; a change at any other choice
@@ -37,8 +37,8 @@ MOST_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""
 
 Outcome = frozenset[tuple[int, str, str]]
-"""Failures. Each has the position of the line among the events, the step, and the wrong field with
-its value in the spec, if a field is wrong.
+"""Failures. Each has the position of the line among the events, the step,
+and the wrong field with its value in the spec, if a field is wrong.
 """
 Choices = frozenset[int]
 """Positions, among the events, of lines with several explanations."""
@@ -73,8 +73,8 @@ class _Choice:
 def behaviour(
     events: list[Event], most: int, invalid: int | None = None
 ) -> tuple[Trace, tuple[str, ...]]:
-    """The last steps of the spec up to the farthest line that was reached, at most so many, and the
-    names of the nodes in the trace.
+    """The last steps of the spec up to the farthest line that was reached, at most so many,
+    and the names of the nodes in the trace.
     """
     checker = TraceChecker(events)
     verdict, _, _ = checker.check(invalid)
@@ -341,8 +341,8 @@ class TraceChecker:
         return latest
 
     def _known_failure(self, position: int, way: WayKey) -> tuple[Choices, Outcome] | None:
-        """The earlier choices with which this explanation is known to fail, and the failures; None
-        if it is not known to fail.
+        """The earlier choices with which this explanation is known to fail, and the failures;
+        None if it is not known to fail.
         """
         found = self._failed[position].get(way)
         if found is None:

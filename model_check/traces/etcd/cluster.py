@@ -1,5 +1,5 @@
-"""Reads a trace of etcd/raft ahead: its nodes, their names in trace and spec, and what later lines
-of each node show.
+"""Reads a trace of etcd/raft ahead:
+its nodes, their names in trace and spec, and what later lines of each node show.
 """
 
 from __future__ import annotations
@@ -99,8 +99,8 @@ class TracedCluster:
         return sorted((w for w in run.peek("writes") if w.node == n), key=lambda w: w.slot)
 
     def describe(self, run: Run, n: Node) -> tuple[tuple[str, str], ...]:
-        """A node's state in the trace's terms, with the votes of a candidate or the matchIndex
-        values of a leader.
+        """A node's state in the trace's terms,
+        with the votes of a candidate or the matchIndex values of a leader.
         """
         config: Config = run.peek("config", n)
         vote, m, log, role = (
@@ -150,16 +150,16 @@ class TracedCluster:
         )
 
     def next_append(self, position: int, target: int) -> WireMessage | None:
-        """The next MsgApp that the leader at `position` sends to `target`; None if it sends none
-        before it loses its role.
+        """The next MsgApp that the leader at `position` sends to `target`;
+        None if it sends none before it loses its role.
         """
         leading = takewhile(lambda event: event.role == "StateLeader", self.later(position))
         sent = (event.wire for event in leading if event.name == "SendAppendEntriesRequest")
         return next((m for m in sent if m.type == "MsgApp" and m.target == target), None)
 
     def outgoing_after(self, position: int) -> tuple[int, ...] | None:
-        """The outgoing voters in the node's next line; None if there is no next line, or if the
-        node restarts.
+        """The outgoing voters in the node's next line;
+        None if there is no next line, or if the node restarts.
         """
         return next((event.conf[1] for event in self.later(position, "InitState")), None)
 
@@ -172,8 +172,8 @@ class TracedCluster:
         return self._asked.get(self.events[position].node, position) < position
 
     def _first_pre_votes(self) -> dict[int, int]:
-        """For each node that was a pre-candidate: the position of its first Ready since then, even
-        if it is a follower again by then.
+        """For each node that was a pre-candidate:
+        the position of its first Ready since then, even if it is a follower again by then.
         """
         found: dict[int, int] = {}
         standing: set[int] = set()
@@ -232,8 +232,8 @@ class TracedCluster:
         return [self.change(line.changes, False) for line in lines]
 
     def applies_founding(self, position: int) -> bool:
-        """Whether later lines of the node certainly apply a founding entry: they apply a change
-        while only founding entries are committed.
+        """Whether later lines of the node certainly apply a founding entry:
+        they apply a change while only founding entries are committed.
         """
         early = takewhile(
             lambda event: event.commit <= len(self.peers), self.later(position, "InitState")
@@ -256,8 +256,8 @@ class TracedCluster:
 
     @cached_property
     def _applied(self) -> frozenset[tuple[Any, ...]]:
-        """The configurations before and after each applied change, without the founding members'
-        changes.
+        """The configurations before and after each applied change,
+        without the founding members' changes.
         """
         return frozenset(
             (event.conf, event.new_conf, self.outgoing_after(position))

@@ -107,8 +107,8 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 
 
 def forget_before_vote(replay: Replay, event: Event, n: Node) -> None:
-    """A follower grants a vote although it knew a leader in this term: its application called
-    `ForgetLeader` before.
+    """A follower grants a vote although it knew a leader in this term:
+    its application called `ForgetLeader` before.
     """
     m = event.wire
     if (

@@ -1,5 +1,5 @@
-"""Decodes the trace lines of etcd/raft (build tag `with_tla`): one event a line, or an error with
-the line and the field.
+"""Decodes the trace lines of etcd/raft (build tag `with_tla`):
+one event a line, or an error with the line and the field.
 
 `state_trace.go` in etcd-io/raft defines the format. Lines whose `tag` is not `trace` are other log
 output, and are skipped.
@@ -47,8 +47,8 @@ _USUAL = {str(node): node for node in range(256)}
 LONGEST_LOG = 1 << 24
 """In entries, without those that `short_logs.py` leaves out."""
 MOST_NODES = 128
-"""The check stores the progress of each node for each possible leader, so memory grows with the
-square.
+"""The check stores the progress of each node for each possible leader,
+so memory grows with the square.
 """
 
 

@@ -16,8 +16,8 @@ from spec.etcd_raft.records import Config, Kind, Message, Node, Progress
 from spec.replicated_log import Index
 
 Untraced = tuple[Any, ...]
-"""A step that the library does not trace, taken before the line's own step: the action and its
-arguments.
+"""A step that the library does not trace, taken before the line's own step:
+the action and its arguments.
 """
 
 

@@ -126,8 +126,8 @@ def _steps(
 
 
 def _life(cluster: TracedCluster, position: int) -> list[Event]:
-    """The node's lines, from a start on, that show what its disk held: up to its next change of
-    configuration or its next start.
+    """The node's lines, from a start on, that show what its disk held:
+    up to its next change of configuration or its next start.
     """
     life = [cluster.events[position]]
     for following in cluster.later(position, "InitState"):
@@ -156,8 +156,8 @@ def _shown(
 def _fits_later(
     cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> bool:
-    """Whether the configuration fits the node's first applied change, or an election that it starts
-    before.
+    """Whether the configuration fits the node's first applied change,
+    or an election that it starts before.
     """
     if len(life) < 4 or life[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
         return True

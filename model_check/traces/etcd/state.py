@@ -1,5 +1,5 @@
-"""Replays a trace of etcd/raft: the run of the spec, the unfinished work of each node, and the
-comparison with a line.
+"""Replays a trace of etcd/raft:
+the run of the spec, the unfinished work of each node, and the comparison with a line.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ ROLES = {
 }
 
 Way = partial[None]
-"""A possible explanation of a line. It takes the spec's steps, and raises TraceMismatch if they do
-not fit the line. Its arguments identify it.
+"""A possible explanation of a line. It takes the spec's steps,
+and raises TraceMismatch if they do not fit the line. Its arguments identify it.
 """
 Proposal = tuple[tuple[str, int], ...] | None
 """The parts of a change of members; None for a command."""
@@ -36,8 +36,8 @@ Proposal = tuple[tuple[str, int], ...] | None
 
 @dataclass(frozen=True)
 class Phase:
-    """A node's position within an operation that has several lines, but at most one step in the
-    spec.
+    """A node's position within an operation that has several lines,
+    but at most one step in the spec.
 
     Attributes:
         boot: Which line of the start comes next, until the node has started.
@@ -124,8 +124,8 @@ class Replay:
         return self.phases[n].boot not in ("off", "restore", "begin")
 
     def settle(self, n: Node) -> None:
-        """Finish what node n may leave open before it does anything else: it ignores a received
-        message, and drops changes that were not appended.
+        """Finish what node n may leave open before it does anything else:
+        it ignores a received message, and drops changes that were not appended.
         """
         if self.run.peek("handling", n) is not None:
             self.take("drop", n)

@@ -107,8 +107,8 @@ class Past:
         return True
 
     def _is_outdated(self, disk: GivenDisk, m: Message) -> bool:
-        """Whether the sender's log may have changed since, and the receiver must ignore the
-        message.
+        """Whether the sender's log may have changed since,
+        and the receiver must ignore the message.
         """
         own = disk.state
         has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (

@@ -1,5 +1,5 @@
-"""Checks a trace in Ionian's own format against `spec/any_raft.py`: the order of lines, pending
-writes, and sent messages.
+"""Checks a trace in Ionian's own format against `spec/any_raft.py`:
+the order of lines, pending writes, and sent messages.
 
 A line takes effect when its state is on the node's disk. That is at once, or, if the trace logs
 writes, with the `written` that covers the line. A leader's lines take effect with the `write`, or
@@ -64,12 +64,12 @@ class TraceChecker:
         self.past = Past(self.steps, given)
         self.pending = [PendingLines() for _ in header.nodes]
         self._heard: set[tuple[str, int, int, int]] = set()
-        """Received messages as (kind, receiver, sender, term). Each is stored a second time with
-        term 0, for "any term".
+        """Received messages as (kind, receiver, sender, term).
+        Each is stored a second time with term 0, for "any term".
         """
         self.unlogged: list[list[Message]] = [[] for _ in header.nodes]
-        """The messages sent to each node. The node may have handled one and crashed before it wrote
-        a line.
+        """The messages sent to each node.
+        The node may have handled one and crashed before it wrote a line.
         """
         self._sent_at: dict[Message, int] = {}
         """The number of the line that first sent each message."""
@@ -252,8 +252,8 @@ class TraceChecker:
         return counted
 
     def _check_kept(self, line: Line, lost: list[Line], counted: tuple[int, int]) -> None:
-        """A crash undoes lines, but neither a commit nor an election: what the node counted for
-        them must be on its disk.
+        """A crash undoes lines, but neither a commit nor an election:
+        what the node counted for them must be on its disk.
         """
         shown, name = line.shown, self.steps.name(line.node)
         index, term = counted
@@ -348,8 +348,8 @@ class TraceChecker:
         self._sent_at.setdefault(m, line.number)
 
     def _append_entries(self, m: Message, said: AppendEntries) -> None:
-        """Check an AppendEntries: the leader can create it now, or could do so earlier in
-        its term.
+        """Check an AppendEntries: the leader can create it now,
+        or could do so earlier in its term.
         """
         n, run = self.steps.nodes[m.source], self.steps.run
         mark = run.mark()
@@ -489,8 +489,8 @@ class TraceChecker:
     def _too_early(
         self, line: Line, m: Message, action: str, conjunct: str
     ) -> TraceMismatch | None:
-        """The mismatch for a message that leaves before its contents are on the sender's disk; None
-        if the sender has no pending lines.
+        """The mismatch for a message that leaves before its contents are on the sender's disk;
+        None if the sender has no pending lines.
         """
         pending, name = self.pending[line.node], self.steps.name(line.node)
         waiting = pending.lines

@@ -1,5 +1,5 @@
-"""Decodes Ionian's own trace format: a header and one event a line, or an error with the line and
-the field.
+"""Decodes Ionian's own trace format:
+a header and one event a line, or an error with the line and the field.
 
 `docs/traces.md` describes the format.
 """
@@ -18,8 +18,8 @@ NAME, VERSION = "ionian", 1
 MOST_NODES = 15
 """The spec enumerates majorities, and their number doubles with each node."""
 MOST_JOINT_VOTERS = 9
-"""The same for a joint configuration, where each majority of the one side goes with each of the
-other.
+"""The same for a joint configuration,
+where each majority of the one side goes with each of the other.
 """
 LONGEST_NAME = 300
 """Room for any host name, with a scheme and a port."""
@@ -403,8 +403,8 @@ MESSAGES: Final[dict[str, dict[str, _Read]]] = {
     "append_reply": {"success": _flag, "match_index": _count},
     "install_snapshot": {"last_included_index": _count, "last_included_term": _count},
 }
-"""The kinds of messages. For each kind: its fields besides `from`, `to` and `term`, with their
-decoders.
+"""The kinds of messages. For each kind:
+its fields besides `from`, `to` and `term`, with their decoders.
 """
 
 _KINDS: Final = tuple(MESSAGES)

@@ -33,8 +33,8 @@ MAKERS = {
     "append_reply": ("handle_append_entries", "append_replies", "follower"),
     "install_snapshot": ("send_snapshot", "append_requests", "leader"),
 }
-"""For each kind of message: the step of the spec that creates it, the variable that holds it, and
-its field for the sender.
+"""For each kind of message: the step of the spec that creates it, the variable that holds it,
+and its field for the sender.
 """
 _RULES = {
     "request_vote": STATES_ITS_LOG,
@@ -47,8 +47,8 @@ _RULES = {
 
 
 def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> TraceMismatch:
-    """The mismatch for a received message that no line has sent, with the most similar message that
-    was sent.
+    """The mismatch for a received message that no line has sent,
+    with the most similar message that was sent.
 
     Args:
         steps: The run of the spec.
@@ -76,8 +76,8 @@ def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> Trac
 
 
 def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
-    """The mismatch for a message that its sender has no reason to send, or has a reason to send
-    with other values.
+    """The mismatch for a message that its sender has no reason to send,
+    or has a reason to send with other values.
     """
     action, variable, sender = MAKERS[m.kind]
     conjunct, seen = f"message in self.{variable}", fields_of(steps, said)
@@ -195,8 +195,8 @@ def never_in_log(
 def _torn(
     steps: Steps, m: Message, said: AppendEntries, led: Sequence[Entry], now: Sequence[Entry]
 ) -> TraceMismatch | None:
-    """The mismatch if the sender's log changed while a thread read the entries: the last ones are
-    of another term's log.
+    """The mismatch if the sender's log changed while a thread read the entries:
+    the last ones are of another term's log.
     """
     prev, carried = int(said.prev_log_index), said.entries.entries
     good = next(

@@ -1,5 +1,5 @@
-"""Says why a line in Ionian's format is invalid, in Raft's terms: a forbidden step, or a wrong
-state.
+"""Says why a line in Ionian's format is invalid, in Raft's terms:
+a forbidden step, or a wrong state.
 """
 
 from __future__ import annotations
@@ -28,6 +28,7 @@ from model_check.traces.reasons import (
 )
 from model_check.traces.verdict import TraceMismatch
 from spec.raft import Node
+from spec.replicated_log import Index
 
 if TYPE_CHECKING:
     from model_check.traces.ionian.steps import Steps
@@ -63,11 +64,8 @@ def step_mismatch(steps: Steps, action: str, arguments: tuple[Any, ...]) -> Trac
 def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str) -> Reason | None:
     """The sentence for a forbidden step; None if there is none."""
     run, n = steps.run, arguments[0]
-    name, role, term = (
-        steps.name(n.number),
-        run.peek("role", n).name.lower(),
-        run.peek("current_term", n),
-    )
+    name, role = steps.name(n.number), run.peek("role", n).name.lower()
+    term = run.peek("current_term", n)
     last, commit, log = arguments[-1], run.peek("commit_index", n), run.peek("log", n)
     if action in _LEADERS_DEEDS and role != "leader":
         return Reason(
@@ -87,30 +85,11 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
                 NAMED["leader needs a majority of votes"],
             )
         case "become_leader":
-            return _no_majority(
-                steps,
-                n,
-                rule,
-                f"{name} must not become leader of term {term}",
-                "has the votes of",
-                run.peek("votes_granted", n),
-            )
-        case "advance_commit" if last > len(log):
-            return Reason(
-                f"{name} must not commit entry {last}: its log ends at entry {len(log)}",
-                NAMED["commit needs a majority"],
-            )
-        case "advance_commit" if rule == "commit needs a majority":
-            holders = {p for p in steps.nodes if p == n or run.peek("match_index", n, p) >= last}
-            return _no_majority(
-                steps, n, rule, f"{name} must not commit entry {last}", "is known to be on", holders
-            )
-        case "advance_commit" if rule:
-            return Reason(
-                f"{name} must not commit entry {last} yet: "
-                f"the entry is of term {log[last - 1].term}, and {name} leads term {term}",
-                NAMED[rule],
-            )
+            deed = f"{name} must not become leader of term {term}"
+            votes = run.peek("votes_granted", n)
+            return _no_majority(steps, n, rule, deed, "has the votes of", votes)
+        case "advance_commit":
+            return _forbidden_commit(steps, n, last, rule)
         case "compact" if last > commit:
             why = (
                 f"{name} must not take a snapshot up to entry {last}: its commit_index is {commit}"
@@ -131,6 +110,21 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
                 f"{steps.name(last.leader.number)}: {name} itself leads that term"
             )
             return Reason(why, raft_rules.ONE_LEADER)
+    return None
+
+
+def _forbidden_commit(steps: Steps, n: Node, last: Index, rule: str) -> Reason | None:
+    run, name = steps.run, steps.name(n.number)
+    log, term = run.peek("log", n), run.peek("current_term", n)
+    deed = f"{name} must not commit entry {last}"
+    if last > len(log):
+        return Reason(f"{deed}: its log ends at entry {len(log)}", NAMED["commit needs a majority"])
+    if rule == "commit needs a majority":
+        holders = {p for p in steps.nodes if p == n or run.peek("match_index", n, p) >= last}
+        return _no_majority(steps, n, rule, deed, "is known to be on", holders)
+    if rule:
+        why = f"the entry is of term {log[last - 1].term}, and {name} leads term {term}"
+        return Reason(f"{deed} yet: {why}", NAMED[rule])
     return None
 
 

@@ -1,5 +1,5 @@
-"""Explains a line in Ionian's format by steps of `spec/any_raft.py`: the received message, then the
-steps to the state shown.
+"""Explains a line in Ionian's format by steps of `spec/any_raft.py`:
+the received message, then the steps to the state shown.
 """
 
 from __future__ import annotations
@@ -37,8 +37,8 @@ from spec.raft import Leadership as Leader
 from spec.replicated_log import Entry, Index, Term, Value
 
 HUGE = 2 * LIMIT
-"""A bound that no run reaches. The check never enumerates terms, indexes or values, so a huge scope
-costs nothing.
+"""A bound that no run reaches.
+The check never enumerates terms, indexes or values, so a huge scope costs nothing.
 """
 ROLES = {Role.FOLLOWER: "follower", Role.CANDIDATE: "candidate", Role.LEADER: "leader"}
 _STATE = ("current_term", "voted_for", "role", "log", "commit_index", "snapshot_index")
@@ -65,22 +65,22 @@ class Steps:
         self.sent: dict[Message, Said] = {}
         """Every message that a line has sent, with the spec's message."""
         self.explains = True
-        """Whether a mismatch gives its reason, which is costly. False while other explanations
-        remain.
+        """Whether a mismatch gives its reason, which is costly.
+        False while other explanations remain.
         """
         self.line: Line
         """The line that is being explained. It may have waited for a write."""
         self.before = 0
         """The run's mark before that line."""
         self.last_shown = [Shown(0, None, "follower", 0, 0, 0, 0)] * len(header.nodes)
-        """The state in each node's last line. Its commit index may be lower than in the spec: a
-        node may commit later than it could.
+        """The state in each node's last line.
+        Its commit index may be lower than in the spec: a node may commit later than it could.
         """
         self.led: list[dict[int, Leadership]] = [{} for _ in header.nodes]
         """For each node, what it had in the terms that it has led since its last start."""
         self.idle: list[set[Message]] = [set() for _ in header.nodes]
-        """The messages that each node has handled in its present state. To handle one again adds
-        nothing.
+        """The messages that each node has handled in its present state.
+        To handle one again adds nothing.
         """
         self.members = Members(header)
         self.news = CommitNews()
@@ -140,8 +140,8 @@ class Steps:
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
 
     def _counted_before(self, leader: int, given: Mapping[int, GivenDisk]) -> int:
-        """The entry for whose commit a leader has needed its own copy before the trace began; 0 if
-        there is none.
+        """The entry for whose commit a leader has needed its own copy before the trace began;
+        0 if there is none.
         """
         n, own = self.nodes[leader], given[leader]
         committed = min(
@@ -396,8 +396,8 @@ class Steps:
         return self._lead_to(line, said)
 
     def _readings(self, line: Line, said: Said) -> Iterator[Said]:
-        """How much of a message a node may handle: all of it, its first entries, or only
-        its term.
+        """How much of a message a node may handle:
+        all of it, its first entries, or only its term.
         """
         yield said
         assert line.message is not None, "the line receives the message"
@@ -421,8 +421,8 @@ class Steps:
         yield None
 
     def _lead_to(self, line: Line, said: Said) -> None:
-        """Take the step that handles a message, if there is one, and then the steps to the state
-        shown.
+        """Take the step that handles a message, if there is one,
+        and then the steps to the state shown.
         """
         action = "step" if line.message is None else HANDLERS[line.message.kind]
         if said is not None:
@@ -485,9 +485,8 @@ class Steps:
                     "client_request", f"entries[].term == {own}", why, rule=ENTRIES_OF_ITS_TERM
                 )
             if isinstance(entry[1], Configuration):
-                self._commit(
-                    n, shown.commit_index
-                )  # a new configuration does not decide about what was committed before it
+                # A new configuration does not decide about what was committed before it.
+                self._commit(n, shown.commit_index)
             self.append(n, entry)
         goal = shown.commit_index
         if run.peek("role", n) is Role.LEADER and not self._commit(n, goal):

@@ -104,9 +104,8 @@ def test_an_exception_of_the_users_code_is_shown_with_its_place(
     (tmp_path / "raises.py").write_text(_with("    def tick(self): return 1 / 0"))
     assert run(["refine", "impl", f"{tmp_path / 'raises.py'}:Node", "--seeds", "1"]) == 1
     found = " ".join(capsys.readouterr().out.split())
-    assert "raises.py:5,intick:" in found.replace(
-        " ", ""
-    )  # a long path may be broken over two lines
+    # A long path may be broken over two lines.
+    assert "raises.py:5,intick:" in found.replace(" ", "")
     assert "The implementation raised ZeroDivisionError: division by zero" in found
 
 

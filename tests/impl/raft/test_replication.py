@@ -158,15 +158,13 @@ class TestCommit:
         c[1].propose(b"old")
         c.settle()  # (a) S1 leads term 1 and gets its entry 2 to S2 only
         c.restart(1)
-        lead_with_votes_only(
-            c, 5
-        )  # (b) S5 wins term 2 with S3 and S4, and crashes with its first entry on nobody else
+        # (b) S5 wins term 2 with S3 and S4, and crashes with its first entry on nobody else.
+        lead_with_votes_only(c, 5)
         c.heal()
         c.isolate(5)
         assert [[term for term, _ in c.log(n)] for n in c.ids] == [[1, 1], [1, 1], [1], [1], [1, 2]]
-        lead_with_votes_only(
-            c, 1
-        )  # (c) S1 wins term 3 and gets its old entry to S3, hence to a majority
+        # (c) S1 wins term 3 and gets its old entry to S3, hence to a majority.
+        lead_with_votes_only(c, 1)
         assert c[1].current_term == 3
         c[3].step(AppendEntries(3, 1, 3, 1, 1, Entries(2, [1], [b"old"]), 1, 0))
         c.work(3)

@@ -36,9 +36,8 @@ async def answer_to(address, data, ssl=None):
 
 @with_cluster
 async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
-    await cluster.start(
-        1, members={1: cluster.addresses[1]}, election_timeout=1000
-    )  # no timeout helps
+    # No timeout helps.
+    await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)
     admission = (await cluster.start(4))._driver.admission
     await cluster.kill(4)
     greeted = PREAMBLE + framed(admission.greeting(1))

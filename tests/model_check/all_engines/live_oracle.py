@@ -171,9 +171,8 @@ class Oracle:
 
     def refutes_mapping(self, graph, name, abstract: Oracle) -> bool:
         images = [tuple(sorted(self.value(name, state).items())) for state in graph.states]
-        activate(
-            replace(active(), without=frozenset())
-        )  # the abstract protocol keeps all its rules
+        # The abstract protocol keeps all its rules.
+        activate(replace(active(), without=frozenset()))
         allowed = {None: set(abstract.initial())}
         for edge in graph.edges:
             before = None if edge.before is None else images[edge.before]

@@ -10,10 +10,11 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from model_check.bounded.algebra import Algebra
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.steps import Encoder, Executor
-from model_check.bounded.values import Algebra, Entries, Optional, Slots, Truth, Value
+from model_check.bounded.values import Entries, Optional, Slots, Truth, Value
 from spec.language import ir
 from spec.language.comparisons import Comparisons
 from tests.model_check.evaluation_order import stored_ascending

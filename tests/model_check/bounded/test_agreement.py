@@ -21,7 +21,7 @@ import finite_mutants as mutants
 from agreement import agree_at_random, agree_folded, agree_solved, random_state
 from shipped import SMALL
 
-from model_check.bounded.values import Algebra
+from model_check.bounded.algebra import Algebra
 from spec.language import Protocol, Scope
 
 FOLDED = 80
