@@ -3,8 +3,11 @@
 Source: Dijkstra, "Self-stabilizing systems in spite of distributed control", 1974 (EWD 426).
 """
 
-from ionian import Map, Ordered, Protocol, Scope
 from ionian import (
+    Map,
+    Ordered,
+    Protocol,
+    Scope,
     action,
     action_property,
     enabled,

@@ -7,11 +7,10 @@ such state. The states it begins with may be unreachable. So a step that it find
 takes every step again before it is shown, and searches the scope itself before a green verdict
 (`explore/cross_check.py`).
 
-**Values** (`values.py`) are trees of literals, and `algebra.py` has their operations.
-An element of a sort is one literal for each
-possible element, exactly one of them true. What cannot be is the constant false, and constants are
-folded. Near the initial state little is possible, so formulas are small: Raft with 3 nodes, 3 terms
-and 2 entries takes 162,000 clauses for 10 steps.
+**Values** (`values.py`) are trees of literals, and `algebra.py` has their operations. An element of
+a sort is one literal for each possible element, exactly one of them true. What cannot be is the
+constant false, and constants are folded. Near the initial state little is possible, so formulas are
+small: Raft with 3 nodes, 3 terms and 2 entries takes 162,000 clauses for 10 steps.
 
 **Sets** with up to 128 possible members (1,024 for induction) have a literal for each. Larger sets
 have *slots*, each with a member and whether it is used. An AppendEntries of Raft has 10⁴ possible
