@@ -302,7 +302,8 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(
     assert run(["prove", f"{path}:PaxosProof"]) == 2
     error = capsys.readouterr().err
     assert message in error
-    assert f"{path}:14:1: " in error
+    line = path.read_text().partition("class PaxosProof")[0].count("\n") + 1
+    assert f"{path}:{line}:1: " in error
 
 
 @pytest.mark.parametrize(
