@@ -14,6 +14,7 @@ import networkx as nx
 import pytest
 
 from ionian.cli.main import run
+from model_check.behaviour.wording import summary_of
 from model_check.prove.graph import proof_graph
 from model_check.prove.needs import Needs
 from proofs import SHIPPED, shipped_proof
@@ -193,9 +194,9 @@ def test_every_lemma_says_what_it_is_needed_for() -> None:
     for protocol in PROOFS.values():
         for prop in protocol.ir.properties:
             if prop.topic:
-                first, blank, rest = (prop.doc + "\n\n\n").split("\n", 2)
+                first, blank, rest = prop.doc.partition("\n\n")
                 assert first.endswith("."), prop.name
-                assert not blank
+                assert blank
                 assert len(rest.strip()) > 40, prop.name
 
 
@@ -218,7 +219,7 @@ def test_a_formula_is_the_method_s_body() -> None:
 @pytest.mark.parametrize(
     ("name", "says"),
     [
-        (p.name, p.doc.partition("\n")[0])
+        (p.name, summary_of(p.doc))
         for protocol in PROOFS.values()
         for p in protocol.ir.properties
         if p.topic
