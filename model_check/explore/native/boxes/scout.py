@@ -44,7 +44,7 @@ class Scout:
 
     def find(self, flag: int, most: int) -> Visit | None:
         """A box with a flag; None if there is none near the path."""
-        heap, seen, turns = self.heap, set(), itertools.count(1)
+        heap, seen, turns = self.heap, set[tuple[int, ...]](), itertools.count(1)
         waiting: list[tuple[int, int, int, Visit | None, list[int]]] = [(0, 0, 0, None, [])]
         while waiting and len(seen) < most:
             cost, _, position, before, step = heapq.heappop(waiting)

@@ -163,7 +163,8 @@ class BoxSearch:
         out, program, sweep = self.outcome, self.engine.program, self.sweep
         self._note_costs()
         out.distinct_states = max(sweep.boxes, out.distinct_states if out.stopped else 0)
-        out.generated_states, out.depth = sweep.offers, sweep.depth
+        out.generated_states = max(0, sweep.offers - len(self.crew.first_rows))
+        out.depth = sweep.depth
         out.witnesses = {name: self.real.get(flag) for name, flag in program.witness_flags.items()}
         out.left_scope = {
             name for name, flag in program.leaving_flags.items() if flag & sweep.flags

@@ -99,7 +99,7 @@ def claim(kind, name, body):
     return f"\n    @{kind}\n    def {name}(self{after}) -> bool:\n        return {body}\n"
 
 
-def cluster(*parts, nodes=2, rounds=1, sort="Sort"):
+def cluster(*parts, nodes=2, rounds=2, sort="Sort"):
     return HEAD.format(sort=sort, nodes=nodes, rounds=rounds) + "".join(parts)
 
 
@@ -121,7 +121,7 @@ class Author(random.Random):
             if self.random() < 0.4
             else claim("invariant", "safe", self.formula(False)),
         ]
-        nodes, rounds = self.choice([(2, 1), (2, 1), (2, 2), (3, 1)])
+        nodes, rounds = self.choice([(2, 1), (2, 2), (2, 2), (2, 2), (2, 3), (3, 1), (3, 2)])
         if self.random() < 0.1 and "is_quorum" not in "".join(claims):
             return cluster(first, *steps, *claims, nodes=nodes, rounds=rounds, sort="Ordered")
         return cluster(first, *steps, *claims, nodes=nodes, rounds=rounds)
@@ -267,6 +267,8 @@ def small_protocols(author, folder):
         module = load(author.text(), folder)
         for left_out in author.sample(choices, 2 * OF_A_TEXT):
             truth = Truth(protocol := module.Cluster(without=left_out))
+            if not truth.is_known and author.random() < 0.5:
+                break  # the others are likely to be large, too
             if truth.is_known and len(truth.states) > 3:
                 yield protocol, truth
         del sys.modules[module.__name__]

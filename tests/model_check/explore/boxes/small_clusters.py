@@ -52,6 +52,7 @@ CASES = {
     "false witness": cluster(*ELECTION, claim("witness", "seen", f"not {VOTES_FOLLOW_REQUESTS}")),
     "echo": cluster(ASK, ECHO, HEAR, safe("True")),
     "lock": cluster(TICK, LOCK, safe(f"all(not self.on[n] or not self.on[p] {PAIRS})"), nodes=3),
+    "finish": cluster(SWITCH, FINISH, safe("True")),
     "follow": cluster(TICK, FOLLOW, safe("True")),
     "choice": cluster(CHOOSE, HEAR, safe("True")),
     "two ways": cluster(SWITCH, *TWO_WAYS, safe("True")),

@@ -12,7 +12,6 @@ import pytest
 from model_check.explore.audit.reference import AuditError
 from model_check.explore.native.boxes import program, search, sweep
 from model_check.explore.native.boxes.kernel import (
-    catalog,
     closure,
     cover,
     joint,
@@ -42,12 +41,7 @@ LOSING = {
     "an answer is not awaited": ("echo", shadows.shade, "revive(H, box)", "False"),
     "one node decides what is dead": ("election", shadows.shade, "j] |= H[fates", "j] = H[fates"),
     "an exit sends nothing": ("election", task.take_exit, "label + 1", "label + 2"),
-    "a row loses a local state": (
-        "node and shared",
-        catalog.read_set,
-        "end_of(H, entry)",
-        "entry + 1",
-    ),
+    "rows with other sets count as sent": ("finish", task.send, "2 + nodes", "2"),
     "rows are not delivered": ("election", sweep.Sweep.round, "done.sent", "done.sent[:0]"),
     "steps of no node are left out": ("no owner", joint.list_joint_steps, "0) == 0", "0) >= 0"),
     "joint steps lack wide tests": ("wide joint step", joint.add_ways, "flags |= ", ""),

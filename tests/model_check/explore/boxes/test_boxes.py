@@ -58,6 +58,12 @@ def test_a_witness_of_loose_boxes_alone_is_not_reached(load_spec):
     assert found.sweep.flags & found.engine.program.witness_flags["seen"]
 
 
+def test_a_spec_without_a_step_is_not_green(load_spec):
+    stuck = action("stuck", "n: Node", ["self.on[n]"], ["self.on[n] = False"])
+    found = check(load_spec(cluster(stuck, small.safe("True"))).Cluster(), boxes=True)
+    assert (found.verdict, found.boxes) == ("inconclusive", True)
+
+
 def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):
     monkeypatch.setattr(search, "_EFFORTS", ())
     text = cluster(*small.ELECTION, claim("witness", "seen", "self.chief is not None"))

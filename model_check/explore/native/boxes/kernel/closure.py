@@ -8,6 +8,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     has_bit,
     hashed,
     intern,
+    is_too_much,
     memo,
     new_list,
     new_stamp,
@@ -121,7 +122,7 @@ def close(H, members):
     """Make a closure. Its *roots* are local states from which silent steps reach all others."""
     stamp, flags, root = begin_exits(H), 0, H[members]
     H[Long.MEMBERS + Item.COUNT] = H[Long.ROOTS + Item.COUNT] = 0
-    while root != 0 and not H[At.TROUBLE]:
+    while root != 0 and not is_too_much(H, H[Long.ROOTS + Item.COUNT] * H[members + Item.COUNT]):
         flags |= spread(H, root, stamp)
         root = least_unseen(H, members, stamp)
     if H[At.TROUBLE]:

@@ -71,8 +71,17 @@ def extend(H, arena, vector, more):
     return H[vector + Vector.START] + count
 
 
+def is_too_much(H, work):
+    """Give up before a loop that would take seconds, since nothing can interrupt it."""
+    if work > 1 << 30:
+        H[At.TROUBLE] = Trouble.TOO_LARGE
+    return H[At.TROUBLE] != 0
+
+
 def sort_by_hash(H, items):
     """Put a short list of values into the order that is the same in every heap."""
+    if is_too_much(H, H[items + Item.COUNT] * H[items + Item.COUNT]):
+        return
     for i in range(items + 1, end_of(H, items)):
         item, at = H[i], i
         while at > items and H[H[at - 1] + Item.HASH] > H[item + Item.HASH]:

@@ -16,6 +16,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     clear,
     end_of,
     hashed,
+    is_too_much,
     memo,
     memo_of,
     new_list,
@@ -61,6 +62,8 @@ from model_check.explore.native.boxes.kernel.values import (
     with_view,
 )
 from model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit
+
+_WORK_OF_A_STEP = 100
 
 
 def list_joint_steps(H, box):
@@ -111,8 +114,9 @@ def ways_of(H, joint, box, node, candidates):
     known = joint_memo(H, Table.WAYS, joint, candidates, Short.CHOSEN)
     if H[known] == 0:
         H[Long.WAYS], H[Long.WAYS + Item.COUNT] = 0, 1
-        for number in range(combinations(H, Short.CHOSEN, nodes - 1)):
-            if not H[At.TROUBLE]:
+        count = combinations(H, Short.CHOSEN, nodes - 1)
+        for number in range(count):
+            if not is_too_much(H, _WORK_OF_A_STEP * count * H[candidates + Item.COUNT]):
                 try_views(H, joint, box, node, candidates, number)
         if H[At.TROUBLE]:
             H[Long.WAYS + Item.COUNT] = 1

@@ -31,6 +31,8 @@ from model_check.explore.native.boxes.kernel.values import orders_of
 from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 _MOST_COUNTED = 1 << 20
+_MOST_QUESTIONS = 100_000
+"""After so many, Python gets a turn to look at the clock."""
 
 
 def begin(H, number, earlier, wanted):
@@ -46,15 +48,19 @@ def begin(H, number, earlier, wanted):
 def work(H, rows, most):
     """Go on with the task for at most so many boxes. Returns whether it has ended."""
     given, earlier = rows.size // (Box.SETS + H[At.NODES]), H[At.EARLIER]
+    enough = H[At.QUESTIONS] + _MOST_QUESTIONS
     for _ in range(most):
-        at, new = H[At.CURSOR], H[Vector.BOXES + Vector.COUNT] - earlier
+        if H[At.QUESTIONS] > enough:
+            break
+        at, new = H[At.CURSOR], max(0, H[Vector.BOXES + Vector.COUNT] - earlier)
         H[At.CURSOR] += 1
         if H[At.TROUBLE]:
             return True
-        if H[At.FOUND] & (VIOLATION | DOUBT) != 0 or (at >= given and at == given + 2 * new):
+        if H[At.FOUND] & (VIOLATION | DOUBT) != 0 or at == given + 2 * new:
             for number in range(earlier, earlier + new):
                 write_row(H, Vector.KEPT, box_at(H, number))
             return True
+        # The cursor passes the rows once, and then the new boxes twice.
         if at < given:
             enter(H, rows, at)
         elif at < given + new:
