@@ -20,6 +20,9 @@ from model_check.explore.parts import search
 from model_check.explore.parts.part import demand_versions, versions
 from spec.language import Protocol
 
+_SLICES = 4
+"""A worker idles while its report travels, so it reports less often than a thread."""
+
 
 class BoxFleet(search.Fleet, typing.Protocol):
     """A fleet of `BoxPart`s, which need not wait for each other."""
@@ -43,7 +46,7 @@ class BoxPart:
     def work(self, pages: Sequence[Page], tasks: Sequence[Task]) -> Report:
         """`BoxWorker.work`, within this worker's share of the memory."""
         memory.end_above(self.engine.memory_limit, memory.held())
-        return self.worker.work(pages, tasks)
+        return self.worker.work(pages, tasks, _SLICES)
 
 
 def explore_boxes(

@@ -27,7 +27,7 @@ Work = Callable[[Sequence[Page], Sequence[Task]], Report]
 Hire = Callable[[BoxEngine, int], Sequence[Work]]
 """Starts workers elsewhere, with dialects from a given one on."""
 
-FEW_ROWS = 256
+FEW_ROWS = 128
 """A round with fewer rows is not worth a second thread, which must first learn the steps."""
 _MOST_STARTS = 3
 
@@ -100,9 +100,9 @@ class Crew:
                 yield member, member.work(self._unseen(member), _dealt(member, waiting, rows))
         while waiting:
             self._enlist(workers)
-            yield from self._side_by_side(waiting, rows // (16 * len(self.members)))
+            yield from self._side_by_side(waiting)
 
-    def _side_by_side(self, waiting: deque[Task], rows: int) -> Iterator[tuple[_Member, Report]]:
+    def _side_by_side(self, waiting: deque[Task]) -> Iterator[tuple[_Member, Report]]:
         """Keep all members busy, until no task or no member is left."""
         running: dict[Future[Report], _Member] = {}
         pool = ThreadPoolExecutor(len(self.members))
@@ -110,6 +110,8 @@ class Crew:
             while True:
                 for member in self.members:
                     if (waiting or member.tasks) and member not in running.values():
+                        # Ever smaller shares: few calls, and yet all members end together.
+                        rows = sum(len(task.rows) for task in waiting) // (3 * len(self.members))
                         given = self._unseen(member), _dealt(member, waiting, rows)
                         running[pool.submit(member.work, *given)] = member
                 if not running:

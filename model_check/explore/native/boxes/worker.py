@@ -103,12 +103,12 @@ class BoxWorker:
         self._looseness, self._has_begun = EXACT, False
         self._dialects, self._published = {dialect}, 0
 
-    def work(self, pages: Sequence[Page], tasks: Sequence[Task]) -> Report:
-        """Read other workers' pages, accept more tasks, and work for a slice of time."""
+    def work(self, pages: Sequence[Page], tasks: Sequence[Task], slices: int = 1) -> Report:
+        """Read other workers' pages, accept more tasks, and work for some slices of time."""
         self.read(pages)
         self.waiting += tasks
         self.heap.link()
-        done, end = [], time.perf_counter() + SLICE_SECONDS
+        done, end = [], time.perf_counter() + slices * SLICE_SECONDS
         while self.waiting:
             if self.with_room(self._advance):
                 done.append(self._result(self.waiting.popleft()))
