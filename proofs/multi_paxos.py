@@ -4,6 +4,10 @@ slots.
 It is the argument of `paxos.py`, once for each slot. The slots share one thing, an acceptor's
 `max_bal`. A vote in another slot can only raise it, and no lemma minds a higher `max_bal`.
 Lamport, "Paxos Made Simple" (2001), sections 2.2 and 3.
+
+A read by lease misses no commit, for three reasons. No higher ballot has committed while the lease
+lasts. The reader has applied what its own ballot has committed. And what a lower ballot commits,
+even later, some promise of each quorum reports.
 """
 
 from __future__ import annotations
@@ -11,7 +15,7 @@ from __future__ import annotations
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Option, lemma, quorums
-from spec.multi_paxos import Accepted, MultiPaxos
+from spec.multi_paxos import Accepted, MultiPaxos, Time
 from spec.paxos import Proposal
 from spec.voting import Acceptor, Ballot
 
@@ -19,8 +23,10 @@ from spec.voting import Acceptor, Ballot
 class MultiPaxosProof(MultiPaxos):
     """Multi-Paxos with the lemmas of its proof."""
 
-    order = (Slot, Ballot, Acceptor, Value)
-    theorems = ("agreement",)
+    optional_parts = MultiPaxos.optional_parts
+    order = (Slot, Ballot, Acceptor, Time, Value)
+    theorems = ("agreement", "one_lease_holder", "lease_holders_are_highest")
+    rests_on = ("with leases, the interval that a clock shows contains the true time",)
 
     # --- Definitions
 
@@ -131,4 +137,73 @@ class MultiPaxosProof(MultiPaxos):
             for v in Value
             if v != m.value
             for q in quorums(Acceptor)
+        )
+
+    # --- Leases
+
+    @lemma("leases")
+    def running_grants_bind(self) -> bool:
+        """An acceptor remembers each lease vote until it has ended.
+
+        So all its running votes are for one ballot. Two quorums share an acceptor, and
+        `one_lease_holder` follows.
+        """
+        return not self.leases or all(
+            self.bound_to[m.acceptor] == m.ballot and m.until <= self.bound_until[m.acceptor]
+            for m in self.lease_grants
+            if self.true_time < m.until
+        )
+
+    @lemma("leases", uses=("running_grants_bind",))
+    def grants_go_up(self) -> bool:
+        """An acceptor that has voted for a lease has promised its ballot, and its votes for lower
+        ballots have ended.
+
+        The promise keeps the acceptor from renewing them. So they have ended for good.
+        """
+        return not self.leases or all(
+            not self.below(self.max_bal[m.acceptor], m.ballot)
+            and all(
+                n.until <= self.true_time
+                for n in self.lease_grants
+                if n.acceptor == m.acceptor and n.ballot < m.ballot
+            )
+            for m in self.lease_grants
+        )
+
+    @lemma("leases")
+    def proposers_have_had_a_lease(self) -> bool:
+        """A ballot with a proposal has had a lease.
+
+        This ties writes to leases. Acceptors need not look at a clock when they vote for a value.
+        """
+        return not self.leases or all(self.has_had_lease(m.ballot) for m in self.accepts)
+
+    @lemma("leases")
+    def announcements_are_chosen(self) -> bool:
+        """A leader commits only what its ballot has chosen, and its reads see that slot.
+
+        So a quorum has voted in the slot, and phase 1 of each higher ballot finds a vote there.
+        """
+        return not self.leases or all(
+            m.slot in self.leader_applied[m.ballot]
+            and any(self.chosen_in(m.slot, m.ballot, v) for v in Value)
+            for m in self.announcements
+        )
+
+    @lemma(
+        "leases",
+        uses=("announcements_are_chosen", "validity", "proposers_have_had_a_lease", "grants_go_up"),
+    )
+    def lease_holders_are_highest(self) -> bool:
+        """While a ballot holds a lease, no higher ballot has committed.
+
+        The higher ballot would have had a lease. One of its voters is in the holder's quorum, and
+        that acceptor's vote for the holder would have ended.
+        """
+        return not self.leases or all(
+            m.ballot <= b
+            for b in Ballot
+            if self.lease_lasts(b, self.true_time)
+            for m in self.announcements
         )

@@ -6,6 +6,14 @@ command is one step of phase 2a in a slot of its choice, in any order and as man
 likes. What a new leader proposes in a gap, a no-op, is a value like any other. Batches,
 retransmissions and the news of what is chosen are matters of an implementation: they add no state
 that safety depends on.
+
+The switch `leases` adds leader leases, in the second half of the class: the holder of a lease
+answers reads and asks nobody. Corbett et al., "Spanner" (2012), section 4.1.1 and appendix A.
+A clock shows an interval that contains the true time. A leader judges its lease by the late end of
+the interval, and an acceptor by the early end. So a wide interval costs time, but never safety.
+
+A ballot stands for its leader; a leader that restarts takes a new ballot. The leader names the end
+of the lease in its request, so the spec needs no durations.
 """
 
 from __future__ import annotations
@@ -13,16 +21,20 @@ from __future__ import annotations
 from spec.consensus import Value
 from spec.consensus_log import ConsensusLog, Slot
 from spec.language import (
+    History,
     Map,
     Option,
+    Ordered,
     Protocol,
     Quorum,
     Scope,
     Set,
+    Switch,
     action,
     action_property,
     in_force,
     invariant,
+    is_quorum,
     lane,
     quorums,
     record,
@@ -63,10 +75,32 @@ class Accepted:
     value: Value
 
 
+class Time(Ordered):
+    """A point in true time."""
+
+
+@record
+class LeaseGrant:
+    """An acceptor's vote for a lease: it will vote for no other lease before `until`."""
+
+    acceptor: Acceptor
+    ballot: Ballot
+    until: Time
+
+
+@record
+class Announcement:
+    """The leader of a ballot tells clients and followers that a slot is chosen."""
+
+    ballot: Ballot
+    slot: Slot
+
+
 class MultiPaxos(Protocol):
     """Multi-Paxos: a value is chosen for each slot of a log, and one promise covers all slots."""
 
     default_scope = Scope(acceptor=3, ballot=2, slot=2, value=2)
+    optional_parts = (Scope(leases=1, slot=1, value=1, time=2),)
 
     max_bal: Map[Acceptor, Option[Ballot]]
     """The highest ballot that the acceptor has taken part in, in any slot."""
@@ -81,6 +115,23 @@ class MultiPaxos(Protocol):
     accepteds: Set[Accepted]
     """All 2b messages ever sent."""
 
+    leases: Switch
+    """Leader leases, and reads by them."""
+    true_time: Time
+    """A node sees it only through its clock."""
+    bound_to: Map[Acceptor, Option[Ballot]]
+    """The ballot of the acceptor's last lease vote."""
+    bound_until: Map[Acceptor, Time]
+    """The end of the acceptor's last lease vote."""
+    lease_grants: Set[LeaseGrant]
+    """All lease votes ever sent."""
+    announcements: Set[Announcement]
+    """All news of chosen slots ever sent."""
+    leader_applied: Map[Ballot, Set[Slot]]
+    """The slots that a read at each ballot's leader sees."""
+    read_was_stale: History[bool]
+    """Whether a read has missed a slot of which a client may have heard."""
+
     def init(self) -> None:
         """Nobody has promised, voted or sent anything."""
         self.max_bal = Map({a: None for a in Acceptor})
@@ -89,6 +140,14 @@ class MultiPaxos(Protocol):
         self.promises = Set()
         self.accepts = Set()
         self.accepteds = Set()
+        # Only leases use the rest.
+        self.true_time = Time(0)
+        self.bound_to = Map({a: None for a in Acceptor})
+        self.bound_until = Map({a: Time(0) for a in Acceptor})
+        self.lease_grants = Set()
+        self.announcements = Set()
+        self.leader_applied = Map({b: Set() for b in Ballot})
+        self.read_was_stale = False
 
     @action("ballot {b} asks all for promises")
     def phase_1a(self, b: Ballot) -> None:
@@ -128,6 +187,8 @@ class MultiPaxos(Protocol):
             rule="promises from a quorum",
         )
         require(self.safe_by_reports(b, s, v, q), rule="adopt the value of the highest vote")
+        # The lease may have ended since. Its votes show that all lower leases are over for good.
+        require(not self.leases or self.has_had_lease(b), rule="propose only after a lease")
         self.accepts |= {Accept(b, s, v)}
 
     @action("{a} votes for {m.value} in ballot {m.ballot} for slot {m.slot}")
@@ -182,9 +243,8 @@ class MultiPaxos(Protocol):
         """
         votes = [self.max_vote[a, s] for s in Slot]
         shown = " ".join("-" if v is None else f"{v.value}@{v.ballot}" for v in votes)
-        return ("" if self.max_bal[a] is None else f"p{self.max_bal[a]} ") + (
-            shown if any(votes) else ""
-        )
+        promise = "" if self.max_bal[a] is None else f"p{self.max_bal[a]} "
+        return promise + (shown if any(votes) else "")
 
     @invariant
     def agreement(self) -> bool:
@@ -242,4 +302,110 @@ class MultiPaxos(Protocol):
                     for s in Slot
                 }
             )
+        )
+
+    # --- Leases: the acceptors
+
+    @action("the time is {t}")
+    def advance_true_time(self, t: Time) -> None:
+        """Time passes."""
+        require(self.leases)
+        require(self.true_time < t)
+        self.true_time = t
+
+    @action("{a} grants ballot {b} a lease until {until}; it takes the time for {earliest}")
+    def vote_for_lease(self, a: Acceptor, b: Ballot, until: Time, earliest: Time) -> None:
+        """Acceptor a votes for a lease, or extends it. Its clock shows `earliest` or later."""
+        require(self.leases)
+        require(earliest <= self.true_time, rule="an acceptor uses the early end of its clock")
+        # Otherwise a deposed leader could get its lease back.
+        require(self.max_bal[a] == b, rule="grant a lease only to the promised ballot")
+        is_free = self.bound_to[a] == b or self.bound_until[a] <= earliest
+        require(is_free, rule="wait until the last lease vote has ended")
+        require(self.bound_until[a] <= until, rule="never shorten a lease vote")
+        self.bound_to[a] = b
+        self.bound_until[a] = until
+        self.lease_grants |= {LeaseGrant(a, b, until)}
+
+    @action("{a} restarts")
+    def restart_lease_voter(self, a: Acceptor) -> None:
+        """Acceptor a crashes and restarts. It has written its lease vote before it sent it."""
+        require(self.leases)
+        if not in_force("lease votes survive a restart"):
+            self.bound_to[a] = None
+            self.bound_until[a] = Time(0)
+
+    # --- Leases: the leaders
+
+    @action("ballot {b} COMMITS slot {s}")
+    def announce_chosen(self, b: Ballot, s: Slot, v: Value) -> None:
+        """The leader of ballot b has the votes of a quorum. Only leaders count votes."""
+        require(self.leases)
+        require(self.chosen_in(s, b, v))
+        self.announcements |= {Announcement(b, s)}
+        if in_force("a read sees what its leader has committed"):
+            self.leader_applied[b] |= {s}
+
+    @action("ballot {b} applies slot {m.slot}")
+    def apply_announced(self, b: Ballot, m: Announcement) -> None:
+        """The leader of ballot b hears that a slot is chosen, perhaps while it still follows."""
+        require(self.leases)
+        require(m in self.announcements)
+        self.leader_applied[b] |= {m.slot}
+
+    @action("ballot {b} ANSWERS a read by its lease; it takes the time for {latest}")
+    def read_by_lease(self, b: Ballot, q: Quorum[Acceptor], latest: Time) -> None:
+        """The leader of ballot b answers a read alone. Its clock shows `latest` or earlier."""
+        require(self.leases)
+        require(self.true_time <= latest, rule="a leader uses the late end of its clock")
+        require(self.lease_lasts(b, latest), rule="read only while the lease lasts")
+        # The lease keeps later leaders from committing. It says nothing about earlier ones.
+        require(self.has_applied_reports(b, q), rule="apply the reported slots first")
+        misses_a_slot = any(m.slot not in self.leader_applied[b] for m in self.announcements)
+        self.read_was_stale = self.read_was_stale or misses_a_slot
+
+    def lease_lasts(self, b: Ballot, t: Time) -> bool:
+        """Whether the lease votes of a quorum for ballot b last beyond time t."""
+        voters = Set({m.acceptor for m in self.lease_grants if m.ballot == b and t < m.until})
+        return is_quorum(voters, Acceptor)
+
+    def has_had_lease(self, b: Ballot) -> bool:
+        """Whether a quorum has ever voted for a lease of ballot b."""
+        return is_quorum({m.acceptor for m in self.lease_grants if m.ballot == b}, Acceptor)
+
+    def has_applied_reports(self, b: Ballot, q: Quorum[Acceptor]) -> bool:
+        """Whether the leader of b has applied each slot, unless all of q report no vote in it."""
+        return all(
+            s in self.leader_applied[b] or Promise(a, b, s, None) in self.promises
+            for s in Slot
+            for a in q
+        )
+
+    # --- Leases: the properties
+
+    @invariant
+    def one_lease_holder(self) -> bool:
+        """At each true time, at most one ballot holds a lease."""
+        return not self.leases or all(
+            b == c
+            for b in Ballot
+            if self.lease_lasts(b, self.true_time)
+            for c in Ballot
+            if self.lease_lasts(c, self.true_time)
+        )
+
+    @invariant
+    def no_stale_lease_read(self) -> bool:
+        """A read sees every slot that any leader has committed before it."""
+        return not self.leases or not self.read_was_stale
+
+    @witness
+    def a_successor_may_read_alone(self) -> bool:
+        """A leader holds a lease, and may answer with a slot that an earlier leader committed."""
+        return self.leases and any(
+            self.lease_lasts(b, self.true_time) and self.has_applied_reports(b, q)
+            for m in self.announcements
+            for b in Ballot
+            if m.ballot < b
+            for q in quorums(Acceptor)
         )

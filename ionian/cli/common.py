@@ -39,6 +39,7 @@ from model_check.explore.reduction.messages import is_eager_by_default
 from spec.language import IonianError, Protocol, Scope, ScopeError, ir
 from spec.language.context import QuorumSystem
 from spec.language.errors import did_you_mean
+from spec.language.optional_parts import sizes_of_parts
 from spec.language.switches import switches_for
 from spec.quorums import explicit, majorities, weighted
 
@@ -413,12 +414,8 @@ def build(
 ) -> Protocol:
     """The protocol that the arguments describe."""
     cls = find_protocol(reference)
-    scope = Scope(
-        **{
-            **(cls.default_scope or Scope()).sizes,
-            **{n: s for n, s in sizes.items() if s is not None},
-        }
-    )
+    given = {name: size for name, size in sizes.items() if size is not None}
+    scope = (cls.default_scope or Scope()).replace(**sizes_of_parts(cls, given) | given)
     missing = [name for name in cls.scope_names() if name not in scope.sizes]
     if missing:
         raise ScopeError(

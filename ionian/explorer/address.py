@@ -103,9 +103,10 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
     Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field.
     """
     switches = {name: 0 for name, _ in usual.ir.switches}
-    steps = read_steps(fields, 0, {*usual.scope.sizes, *switches, "without", "start", "loop"})
-    least = usual.scope_names() | switches
-    known = dict(usual.scope.sizes) | {name: 0 for name in switches if name in fields}
+    least = usual.scope_names() | dict.fromkeys(usual.sort_names(), 1) | switches
+    steps = read_steps(fields, 0, {*least, "without", "start", "loop"})
+    known = dict(usual.scope.sizes)
+    known |= {name: least[name] for name in least if name in fields and name not in known}
     sizes = tuple(
         (name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST)))
         for name, size in known.items()

@@ -29,7 +29,7 @@ class Precedence:
         if depends_on_names(protocol.ir.init, *protocol.ir.actions):
             return
         for name, sort in protocol.sort_names().items():
-            size = protocol.scope.sizes[name]
+            size = protocol.scope.sizes.get(name, 0)  # an optional part may be off
             system = protocol.quorum_systems.get(name)
             if issubclass(sort.cls, Sort) and (system is None or symmetric(system, size)):
                 self.used[sort] = [FALSE] * size

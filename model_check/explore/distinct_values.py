@@ -54,7 +54,7 @@ def _single_values(protocol: Protocol) -> dict[str, SortType]:
     return {
         n: s
         for n, s in protocol.sort_names().items()
-        if not s.ordered and s.name not in others and protocol.scope.sizes[n] == 1
+        if not s.ordered and s.name not in others and protocol.scope.sizes.get(n) == 1
     }
 
 

@@ -113,7 +113,7 @@ def permutations(protocol: Protocol) -> list[Permutation]:
     """
     choices: list[list[dict[Sort, Sort]]] = []
     for name, sort in protocol.sort_names().items():
-        if not issubclass(sort.cls, Sort):
+        if not issubclass(sort.cls, Sort) or name not in protocol.scope.sizes:
             continue
         size = protocol.scope.sizes[name]
         system = protocol.quorum_systems.get(name)

@@ -86,6 +86,7 @@ def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinem
 
     Raises IonianError if there is none.
     """
+    abstract = abstract._without_parts()
     for found in protocol.ir.refinements:
         if found.target is abstract or _is_copy(found.target, abstract):
             return found

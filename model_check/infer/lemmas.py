@@ -85,6 +85,8 @@ class Draft:
         lines += [f"from {classes.__name__} import {', '.join(named)}"]
         name = f"{self.spec.__name__}WithLemmas"
         lines += [f"class {name}({self.spec.__name__}):", self.body]
+        if vars(self.spec).get("optional_parts"):
+            lines += [f"    optional_parts = {self.spec.__name__}.optional_parts"]
         with tempfile.TemporaryDirectory() as folder:
             path = Path(folder) / f"found_lemmas_{next(_modules)}.py"
             path.write_text("\n".join(lines), encoding="utf-8")

@@ -5,12 +5,13 @@ A dropped part is not in the IR, so no engine and no proof sees it, and no scope
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from spec.language import ir
 from spec.language.errors import nearest_or
 from spec.language.live.functions import Definition
+from spec.language.optional_parts import not_taken_over, parts_of
 from spec.language.source import class_text
 from spec.language.switches import without_switches
 
@@ -31,10 +32,20 @@ def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, 
 def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
     """The IR without the switches that a class leaves off, and without their rules."""
     owner, names = _declared(cls, "dropped_switches")
+    switches = [known for known, _ in protocol.switches]
+    for name in names:
+        _check_known(owner, "dropped_switches", name, switches)
+    for name in parts_of(cls):
+        if name not in switches:
+            found = f"a scope in `optional_parts` begins with `{name}`, which is not a switch"
+            raise class_text(cls).place_of("optional_parts").error(f"{found}; put the switch first")
+    return without_parts(protocol, (*names, *not_taken_over(cls)))
+
+
+def without_parts(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
+    """The IR without some switches, and without their rules."""
     if not names:
         return protocol
-    for name in names:
-        _check_known(owner, "dropped_switches", name, [known for known, _ in protocol.switches])
     found = without_switches(protocol, names)
     gone = _rules_in(protocol) - _rules_in(found)
     return replace(found, rules=tuple(rule for rule in found.rules if rule[0] not in gone))

@@ -322,10 +322,7 @@ def read_protocol(cls: type, base: type) -> Reading:
     whole = _protocol(cls, definitions)
     found = drop_switches(cls, whole)
     types = _types(*found.variables, found.init, *found.actions, *found.properties)
-    found = replace(
-        found,
-        sorts=tuple(sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)),
-    )
+    found = with_sorts(found, types)
     check_protocol(found)
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
@@ -333,6 +330,13 @@ def read_protocol(cls: type, base: type) -> Reading:
     functions = list(definitions.functions.values())
     snapshots = tuple(definitions.snapshots.values())
     return Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
+
+
+def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:
+    """The IR with the sorts that it mentions. `types` are its types, if they are known."""
+    types = types or _types(*found.variables, found.init, *found.actions, *found.properties)
+    sorts = sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)
+    return replace(found, sorts=tuple(sorts))
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
@@ -874,7 +878,9 @@ def _refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
             f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}",
         )
     given = {k.arg: k.value for k in call.keywords if k.arg}
-    wanted = {v.name: v.type for v in target_ir.variables}
+    # A mapping need not know the optional parts of the abstract protocol.
+    target = target._without_parts()  # type: ignore[attr-defined]  # it is a protocol
+    wanted = {v.name: v.type for v in target.ir.variables}
     if set(given) != set(wanted):
         source.error(
             call,

@@ -19,6 +19,7 @@ from typing import Any, ClassVar, Self, TypeVar, cast, overload
 from spec.language import ir as tree
 from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
+from spec.language.dropping import without_parts
 from spec.language.errors import (
     NotEnabled,
     ScopeError,
@@ -31,7 +32,8 @@ from spec.language.ladder import Rung
 from spec.language.live.marks import Mark, generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
 from spec.language.live.witness import compare, compare_instance
-from spec.language.parser import read_protocol
+from spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
+from spec.language.parser import read_protocol, with_sorts
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
 from spec.language.switches import init_with, with_switches
@@ -244,6 +246,8 @@ class Protocol:
     syntax_tree: ClassVar[ast.ClassDef]
     """The definition of the class as it was loaded. Its file may change later."""
     default_scope: ClassVar[Scope | None] = None
+    optional_parts: ClassVar[tuple[Scope, ...]] = ()
+    """Switches that a subclass has only if it lists them again, each with its default sizes."""
     scope_ladder: ClassVar[tuple[Rung, ...]] = ()
     """The scopes of `check --thorough`, each with the rules that it is the first to test."""
     default_reductions: ClassVar[frozenset[str]] = frozenset()
@@ -339,12 +343,33 @@ class Protocol:
         """All that a scope must set, the sorts and then the constants, each with its
         least value.
         """
-        return dict.fromkeys(cls.sort_names(), 1) | {name: 0 for name, _ in cls.ir.constants}
+        sorts = cls._without_parts().sort_names()
+        return dict.fromkeys(sorts, 1) | {name: 0 for name, _ in cls.ir.constants}
+
+    @classmethod
+    def _without_parts(cls) -> type[Protocol]:
+        """The class as it would be without its optional parts."""
+        names = tuple(name for name in parts_of(cls) if name in dict(cls.ir.switches))
+        return _without(cls, names) if names else cls  # type: ignore[arg-type]  # hashable
 
     @classmethod
     def _complete(cls, scope: Scope | None) -> Scope:
         names = cls.scope_names()
         given = scope or cls.default_scope or Scope()
+        # The sort of an optional part is in the scope if it is given, or if its part is on.
+        sizes = sizes_of_parts(cls, given.sizes) | dict(given.sizes)
+        optional = [name for name in cls.sort_names() if name in sizes and name not in names]
+        given = given.replace(**{name: sizes[name] for name in optional})
+        names |= dict.fromkeys(optional, 1)
+        off = tuple(name for name in parts_of(cls) if not sizes.get(name))
+        if len(off) < len(parts_of(cls)):
+            names |= dict.fromkeys(_without(cls, off).sort_names(), 1)  # type: ignore[arg-type]
+        for name in filter(given.sizes.get, not_taken_over(cls)):
+            if name not in dict(cls.ir.switches):
+                raise ScopeError(
+                    f"{cls.ir.name} does not take over the optional part `{name}`; "
+                    f"write in it: optional_parts = {cls.__mro__[1].__name__}.optional_parts"
+                )
         switches = {name: given.sizes.get(name, 0) for name, _ in cls.ir.switches}
         for name in given.sizes:
             if name in cls.dropped_switches:
@@ -593,8 +618,11 @@ def _read(cls: type[Protocol]) -> None:
             )
         if name not in vars(cls):
             setattr(cls, name, _constant(name))
-    for name in cls.dropped_switches:
+    for name in (*cls.dropped_switches, *not_taken_over(cls)):
         setattr(cls, name, property(generated(lambda _: False)))
+    if not_taken_over(cls) and cls.theorems:
+        lost = {p.name for p in reading.whole.properties} - {p.name for p in reading.ir.properties}
+        cls.theorems = tuple(name for name in cls.theorems if name not in lost)
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)
@@ -602,7 +630,8 @@ def _read(cls: type[Protocol]) -> None:
 
 def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
     """Raise ScopeError if a fixed table or a literal map lacks a key of the scope."""
-    sizes: dict[type, int] = {s.cls: scope.sizes[sort_option(s.name)] for s in protocol.sorts}
+    sized = (s for s in protocol.sorts if sort_option(s.name) in scope.sizes)
+    sizes: dict[type, int] = {s.cls: scope.sizes[sort_option(s.name)] for s in sized}
     for table in protocol.tables:
         sorts = [key for key in table.keys if isinstance(key, SortType)]
         if all(sort.cls in sizes for sort in sorts) and (key := missing_key(table, sizes)):
@@ -633,7 +662,7 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     if not values:
         return values
     on = frozenset(name for name in values if values[name])
-    vars(protocol)["ir"] = _switched(cls, on)  # type: ignore[arg-type]  # classes are hashable
+    vars(protocol)["ir"] = _switched(cls, on, frozenset(protocol.scope.sizes))  # type: ignore[arg-type]  # classes are hashable
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
         raise ScopeError(
             f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; "
@@ -658,8 +687,19 @@ def with_variables_of(defined: tree.ProtocolIR, protocol: Protocol) -> Protocol:
 
 @until_read_again
 @functools.lru_cache(maxsize=64)
-def _switched(cls: type[Protocol], on: frozenset[str]) -> tree.ProtocolIR:
-    return with_switches(cls.ir, on)
+def _switched(cls: type[Protocol], on: frozenset[str], sized: frozenset[str]) -> tree.ProtocolIR:
+    rules = without_parts(cls.ir, parts_of(cls).keys() - on).rules
+    sorts = tuple(sort for sort in cls.ir.sorts if sort_option(sort.name) in sized)
+    return replace(with_switches(cls.ir, on), rules=rules, sorts=sorts)
+
+
+@until_read_again
+@functools.lru_cache(maxsize=64)
+def _without(cls: type[Protocol], parts: tuple[str, ...]) -> type[Protocol]:
+    """A class of the same name that lacks some optional parts."""
+    found = with_sorts(without_parts(cls.ir, parts))
+    attributes = {"__module__": cls.__module__, "ir": found}
+    return type(cls.__name__, (cls,), attributes | dict.fromkeys(parts, False))
 
 
 def _constant(name: str) -> property:
