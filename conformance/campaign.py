@@ -165,7 +165,7 @@ class Campaign(Judged):
             yield from not_covered("skipped", f"progress in {runs} with too many messages")
         yield from not_covered("switched_off", *self.checks_off)
         if subject.draw_features:
-            yield from not_covered("skipped", "clocks beyond max_drift", "lost disks")
+            yield from not_covered("skipped", f"clocks beyond {subject.clock_bound}", "lost disks")
         if subject.make_node:
             yield from not_covered("skipped", "reads", "crashes within a write")
         if not subject.proof:

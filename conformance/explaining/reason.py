@@ -44,6 +44,7 @@ _ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
     "change_members": ("log",),
     "lose_unwritten": ("log",),
     "phase_1b": ("promises", "max_bal"),
+    "vote_for_lease": ("lease_grants", "bound_to", "bound_until"),
     "phase_2a": ("accepts",),
     "phase_2b": ("accepteds", "max_vote", "max_bal"),
 }

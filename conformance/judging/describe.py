@@ -17,7 +17,16 @@ from model_check.behaviour.wording import abridged, listed
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
 _OF_PAXOS = ("ballot", "first_slot", "last_slot", "commit_index")
-_SHORT = ("term", "entries", "leader_commit", "snapshot", "pre_vote", "read_round", *_OF_PAXOS)
+_SHORT = (
+    "term",
+    "entries",
+    "leader_commit",
+    "snapshot",
+    "pre_vote",
+    "read_round",
+    "until",
+    *_OF_PAXOS,
+)
 """The fields of a short description, where they have a value."""
 _ALWAYS = ("success", "vote_granted", "value", "own")
 """It has these also without a value. Only `own` tells a user's messages of kind `other` apart."""

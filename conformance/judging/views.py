@@ -73,7 +73,8 @@ def _multi_paxos(n: int, node: multi_paxos.Node, applied: int) -> list[str]:
             else ""
         )
         return [f"n{n} {_role(node)} in {ballot}{promised}: {log}"]
-    return [f"n{n} leads {describe_ballot(leads.ballot)}: {log}"] + [
+    waits = "" if leads.may_propose else ", and waits for its first lease"
+    return [f"n{n} leads {describe_ballot(leads.ballot)}{waits}: {log}"] + [
         f"  slot {pending.run.first_slot} has votes from {_voters(node, pending.voters)}: no quorum"
         for pending in [*leads._pending.values()][:1]
     ]

@@ -530,7 +530,7 @@ class Effect:
     def is_minor(self) -> bool:
         """Whether a short description of the run can leave it out."""
         if self.event is None:  # a message is lost, or a command refused
-            return bool(self.move[0] not in ("recover", "pause", "drift"))
+            return bool(self.move[0] not in ("recover", "pause", "drift", "skew"))
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
 
     def __str__(self) -> str:
@@ -543,6 +543,8 @@ class Effect:
             return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
         if self.move[0] == "drift":
             return f"the clock of n{self.move[1]} runs {'fast' if self.move[2] else 'slow'}"
+        if self.move[0] == "skew":
+            return f"the clock of n{self.move[1]} is {'ahead' if self.move[2] else 'behind'}"
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
         happened = self.event or self.attempted

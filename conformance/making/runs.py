@@ -109,6 +109,7 @@ class Runs:
         rivalry: Makes the events of a short run in which logs diverge.
         interruption: Makes those of one in which changes of members are interrupted.
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
+        clock_bound: The setting that says how wrong the clocks of leases may be.
     """
 
     cluster: type[ScriptedCluster]
@@ -130,6 +131,7 @@ class Runs:
     optional_checks: Mapping[str, str] = field(default_factory=dict)
     rivalry: Callable[[Any, Random], None] | None = None
     interruption: Callable[[Any, Random], None] | None = None
+    clock_bound: str = "max_drift"
 
     @property
     def name(self) -> str:

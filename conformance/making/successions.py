@@ -26,7 +26,7 @@ class Successions:
         self._cluster = cluster
         self._random = random
         self._requests = ["propose", *cluster.optional_events()]
-        self._compacts = random.random() < 0.5
+        self._compacts = random.random() < 0.5 and hasattr(cluster, "compact")
 
     def play(self) -> None:
         """Depose leaders, until enough have gone or the others cannot elect one."""

@@ -11,6 +11,7 @@ checker demands more of a node:
   that was chosen. After a restart the state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
 - *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
+  A read by lease must be a step of the spec instead (`leases.py`).
 
 In the spec a promise is one message for each slot of the scope, so a run starts with few slots.
 When they are used up, its steps are taken again with twice as many. Slots are independent, so the
@@ -21,12 +22,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
-from conformance.judging.checker import HUGE, WrongEvent
+from conformance.judging.checker import HUGE, Cells, WrongEvent
 from conformance.judging.reads import Reads
 from conformance.judging.violation import sent_before_written
+from conformance.multi_paxos.leases import Leases
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
-from conformance.paxos.acceptors import PaxosChecker
+from conformance.paxos.acceptors import PROMISE, PaxosChecker, Step
 from conformance.paxos.translation import Translation
 from impl.host import events
 from impl.multi_paxos import Commands, messages
@@ -36,13 +39,16 @@ from model_check.behaviour.wording import counted
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
-from spec.multi_paxos import Accept, MultiPaxos
-from spec.voting import Ballot
+from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
+from spec.paxos import Prepare
+from spec.voting import Acceptor, Ballot
 
 SLOTS = 8
 """The number of slots in the spec at the start of a run."""
 MOST_SLOTS = 1 << 17
 """A run is checked up to this slot."""
+_GRANT = "vote_for_lease"
+"""Steps of one ballot are taken in the order of their names, so this one follows the phases."""
 _REPORTS = (messages.Accept, messages.Accepted, messages.Commit, messages.Behind)
 """These messages must have a `commit_index`, so that a rename cannot turn its check off."""
 
@@ -57,7 +63,9 @@ class Checker(PaxosChecker):
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
+        self._has_leases = any(host.config.lease_ticks for host in hosts.values())
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
+        self._leases = Leases(hosts, self.search, translation) if self._has_leases else None
         self.reads = Reads(
             hosts,
             lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums),
@@ -72,6 +80,8 @@ class Checker(PaxosChecker):
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
         self.reads.observe(event)
+        if self._leases is not None:
+            self._leases.read_clock(event)
         match event:
             case events.BeginWrite(messages=sent):
                 self._check(event, sent, [])
@@ -84,6 +94,8 @@ class Checker(PaxosChecker):
                 self.reads.asked(context, len(self._chosen), event.host)
             case events.Deliver(message=messages.Propose() as forwarded):
                 self.arrived.update(forwarded.commands)
+        if self._leases is not None:
+            self._leases.follow(event, self._chosen)
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
@@ -102,6 +114,8 @@ class Checker(PaxosChecker):
 
     def _empty_run(self, translation: Translation) -> Run:
         scope = Scope(acceptor=len(self.hosts), ballot=HUGE, slot=self.slots, value=HUGE)
+        if self._has_leases:
+            scope = scope.replace(leases=1, time=HUGE)
         return Run(MultiPaxos(scope, quorums={"acceptor": translation.quorum_system}))
 
     def _check(
@@ -163,8 +177,10 @@ class Checker(PaxosChecker):
         for answer in ready.read_states:
             if wrong := self.reads.misdirected(event.host, answer.context, event.host):
                 raise WrongEvent(wrong)
-        if wrong := self.reads.wrong(event.host, ready.read_states):
-            raise WrongEvent(wrong)
+            if wrong := self.reads.wrong(event.host, [answer]):
+                if self._leases is None:
+                    raise WrongEvent(wrong)
+                self._leases.check_answer(event.host, answer, wrong)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:
         """A node applies the commands that were chosen, in the order of their slots."""
@@ -206,6 +222,30 @@ class Checker(PaxosChecker):
         taken = wider.take_all(self.run.steps)
         assert taken, "slots are independent"
         self.run = self.search.run = wider
+
+    # --- Lease votes are steps of an acceptor, like promises and votes
+
+    def _step_for(self, sent: tuple[str, Any]) -> Step:
+        variable, m = sent
+        return (m.ballot, _GRANT, m) if variable == "lease_grants" else super()._step_for(sent)
+
+    def _steps_to(self, a: Acceptor, changed: Cells) -> Iterable[Step]:
+        yield from super()._steps_to(a, changed)
+        names = ("bound_to", "bound_until")
+        if self._has_leases and any((name, (a,)) in changed for name in names):
+            vote: list[Any] = [changed.get((name, (a,)), self.run.peek(name, a)) for name in names]
+            ballot, until = vote
+            if ballot is not None:
+                yield ballot, _GRANT, LeaseGrant(a, ballot, until)
+
+    def _take(self, event: events.Event, a: Acceptor, step: Step) -> None:
+        ballot, action, m = step
+        if action != _GRANT or self._leases is None:
+            super()._take(event, a, step)
+            return
+        # The disk does not show the promise if the same write has replaced it by a higher one.
+        self.run.take(PROMISE, a, Prepare(ballot))
+        self.search.take(_GRANT, a, ballot, m.until, self._leases.earliest[event.host])
 
 
 def _last_slot(m: messages.Message) -> int:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from random import Random
 from typing import Any, ClassVar
 
 from conformance.making import cluster
@@ -12,7 +13,11 @@ from impl.multi_paxos import ProposalRefused
 
 
 class MultiPaxosCluster(cluster.ScriptedCluster):
-    """Its events, with reads and batches of commands."""
+    """Its events, with reads and batches of commands.
+
+    With `lease_ticks`, time passes with each tick and with `pause`. The setting `max_clock_error`
+    says how far `skew` moves a clock.
+    """
 
     protocol = "multi-paxos"
     checker_class = Checker
@@ -23,6 +28,43 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         "read": 2,
         "propose_batch": 1,
     }
+
+    def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        super().__init__(nodes, seed, **settings)
+        self._lease_ticks: int = settings.get("lease_ticks", 0)
+        self._error: float = settings.get("max_clock_error", 0)
+        self._time = self._error  # so no clock shows a time before the epoch
+        self._offsets = dict.fromkeys(self.hosts, 0.0)
+
+    def _handle(self, event: events.Event) -> None:
+        if self._lease_ticks:
+            if type(event) is events.Tick:
+                self._time += 1 / len(self.hosts)
+            # Sums of eighths are exact, so no rounding takes a clock beyond its bound.
+            event.now = round(self._time * 8) / 8 + self._offsets[event.host]
+        super()._handle(event)
+
+    def optional_events(self) -> dict[str, float]:
+        """Faults of clocks, and more reads."""
+        return {"disturb_clock": 5, "read": 6} if self._lease_ticks else {}
+
+    def pause(self, ticks: float) -> None:
+        """Time passes, but no node notices it: all timers are late."""
+        self._note("pause", ticks)
+        self._time += ticks
+
+    def skew(self, n: int, ahead: bool) -> None:
+        """The node's clock jumps as far ahead of the true time, or behind it, as it may."""
+        self._note("skew", n, ahead)
+        self._offsets[n] = self._error if ahead else -self._error
+
+    def disturb_clock(self, n: int) -> None:
+        """The node's clock jumps, or there is a pause of up to about a lease."""
+        random = Random(f"clock {self._seed} {self.calls}")
+        if random.random() < 0.5:
+            self.skew(n, random.random() < 0.5)
+        else:
+            self.pause(self._lease_ticks * random.choice([0.25, 0.5, 1, 1.5]))
 
     def resume(self, n: int) -> None:
         """The node restarts from its disk, and its state machine has survived the crash

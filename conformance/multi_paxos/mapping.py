@@ -6,8 +6,10 @@ The spec has a variable for each of these:
 - `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. A message for
   several slots is one message of the spec for each slot. A Promise covers the slots from
   `first_slot` on; for earlier slots the spec has promises too.
+- `bound_to`, `bound_until`, `lease_grants`: the lease vote on disk, and those that ever left.
 
-The spec has no Nack, Commit, Behind, Propose, and no reads. `checker.py` checks what they claim.
+The spec has no Nack, Commit, Behind, Propose, LeaseRequest, and no reads by a quorum. `checker.py`
+checks what they claim.
 """
 
 from __future__ import annotations
@@ -22,11 +24,11 @@ from impl.multi_paxos import MemoryStorage, Ready, Vote, messages
 from impl.multi_paxos import Run as RunOfSlots
 from impl.simulation.disk import Disk
 from spec.consensus_log import Slot
-from spec.multi_paxos import Accept, Accepted, Promise
+from spec.multi_paxos import Accept, Accepted, LeaseGrant, Promise, Time
 from spec.paxos import Prepare, Proposal
 from spec.voting import Acceptor, Ballot
 
-SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
+SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted | LeaseGrant
 
 
 class CheckedNode(Protocol):
@@ -41,12 +43,20 @@ class CheckedNode(Protocol):
 
     @property
     def config(self) -> Any:
-        """The node's Config: `quorums`, where the cluster does not use majorities."""
+        """The node's Config: `lease_ticks`, and `quorums` if they are not majorities."""
+
+    @property
+    def node(self) -> Any:
+        """With leases: the node's `role`, `max_bal` and `commit_index`. None while it is down."""
+
+    @property
+    def max_clock_error(self) -> float:
+        """With leases: by how many ticks the time of an event may be wrong."""
 
     @property
     def disk(self) -> Disk[MemoryStorage, Any]:
         """The state on disk: `storage.max_bal`, and the votes by `storage.log.votes_from(slot)`,
-        each with slot, ballot and command.
+        each with slot, ballot and command. With leases, also `storage.lease_vote`.
         """
 
     @property
@@ -73,6 +83,10 @@ def stored(
     found: dict[tuple[str, tuple[Any, ...]], object] = {
         ("max_bal", (a,)): None if storage.max_bal is None else translation.ballot(storage.max_bal)
     }
+    if host.config.lease_ticks:
+        vote = storage.lease_vote
+        found["bound_to", (a,)] = None if vote is None else translation.ballot(vote.ballot)
+        found["bound_until", (a,)] = Time(0 if vote is None else vote.until)
     if written:
         first, last = min(r.first_slot for r in written), max(r.last_slot for r in written)
         votes = {v.slot: v for v in storage.log.votes_from(first) if v.slot <= last}
@@ -128,3 +142,6 @@ def translate(
                     wrong = f"n{m.sender} accepted slot {s} in ballot {describe_ballot(m.ballot)}"
                     raise WrongEvent(f"{wrong}, but this ballot proposes nothing there")
                 yield "accepteds", Accepted(a, b, slot(s), accept.value)
+        case messages.LeaseGrant():
+            a, b = translation.acceptor(m.sender), translation.ballot(m.ballot)
+            yield "lease_grants", LeaseGrant(a, b, Time(m.until))

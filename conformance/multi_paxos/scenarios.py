@@ -10,42 +10,16 @@ from random import Random
 from typing import Any
 
 from conformance.judging.progress import World
-from conformance.making.duties import DUTIES, demand, demand_backpressure
+from conformance.making.duties import DUTIES, demand_backpressure
 from conformance.making.runs import Runs, with_settings
 from conformance.making.situations import SITUATIONS, pass_time, reboot, tell
 from conformance.multi_paxos.cluster import MultiPaxosCluster
+from conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
+from conformance.multi_paxos.moves import MOST_TICKS, ask, lead
 from spec.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2}
 """Short election timeouts."""
-MOST_TICKS = 100
-"""A correct node becomes candidate after a few ticks, and needs at most two elections."""
-
-
-def ask(c: MultiPaxosCluster, n: int, other: int) -> None:
-    """A node's messages reach another node, and its replies arrive."""
-    tell(c, n, other)
-    tell(c, other, n)
-
-
-def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
-    """A node becomes leader with the promise of one follower, after as many elections as
-    it needs.
-    """
-    for _ in range(MOST_TICKS):
-        if c.role(n) in ("", "leader"):
-            return
-        c.tick(n)
-        if c.role(n) == "candidate":
-            ask(c, n, follower)
-    rule = "A candidate chooses a ballot above all that it knows of."
-    demand(
-        c,
-        False,
-        f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, "
-        f"but n{n} does not lead",
-        rule,
-    )
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
@@ -289,6 +263,7 @@ SCENARIOS = {
         state_machine_survives,
         silent_followers,
         *DUTIES,
+        *LEASE_SCENARIOS,
     )
 }
 """The scenarios, by the number of nodes."""
@@ -313,5 +288,7 @@ RUNS = Runs(
     SETTINGS,
     situations=SITUATIONS,
     weighted=True,
+    draw_features=draw_leases,
+    clock_bound="max_clock_error",
 )
 """How `impl/multi_paxos` is run."""

@@ -340,7 +340,7 @@ def _slot(m: Any) -> tuple[Any, ...]:
 
 def _replies(sent: Iterable[Any]) -> list[Any]:
     """The messages that report something on the acceptor's disk."""
-    return [m for m in sent if type(m).__name__ in ("Promise", "Accepted")]
+    return [m for m in sent if type(m).__name__ in ("Promise", "Accepted", "LeaseGrant")]
 
 
 def _rank(step: Step) -> tuple[Ballot, str]:

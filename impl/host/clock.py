@@ -12,7 +12,8 @@ _NO_TIME = "a host with leases needs the time of each event; call handle(Event(.
 class EventClock:
     """It shows a time only during an event. So no read is ever judged by an old time."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, monotonic: bool = True) -> None:
+        self._monotonic = monotonic
         self._now = -inf
         self._running = False
 
@@ -20,7 +21,7 @@ class EventClock:
         """An event begins. Raises ValueError if it has no time, or one before the last."""
         if event.now is None or not isfinite(event.now):
             raise ValueError(_NO_TIME)
-        if event.now < self._now and not isinstance(event, Restart):
+        if event.now < self._now and self._monotonic and not isinstance(event, Restart):
             raise ValueError(f"now: {event.now} is before {self._now}; use a monotonic clock")
         self._now = event.now
         self._running = True

@@ -3,17 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from math import inf
 
 from impl.host import events
+from impl.host.clock import EventClock
 from impl.host.disk import Disk, MemoryDisk
 from impl.host.host import CommandLog, LogHost, StateMachine
-from impl.multi_paxos import Ballot, Config, MemoryStorage, Message, Node, Ready, Run
+from impl.multi_paxos import (
+    Ballot,
+    Config,
+    ConfigError,
+    Interval,
+    LeaseVote,
+    MemoryStorage,
+    Message,
+    Node,
+    Ready,
+    Run,
+)
 
 
 class MultiPaxosHost(LogHost):
     """A Multi-Paxos node, its disk and its state machine.
 
     The state machine is not persisted. After a crash, it applies the whole log again.
+
+    With leases, each event needs `now`, in ticks since an epoch that all hosts share.
+    `max_clock_error` then says by how many ticks `now` may differ from the true time.
     """
 
     config: Config
@@ -30,14 +46,27 @@ class MultiPaxosHost(LogHost):
         disk: Disk[MemoryStorage, Ready] | None = None,
         observer: events.Observer | None = None,
         on_failure: events.FailureObserver | None = None,
+        max_clock_error: float | None = None,
     ) -> None:
+        if config.lease_ticks and (max_clock_error is None or not 0 <= max_clock_error < inf):
+            raise ConfigError(
+                f"max_clock_error: leases need a number of ticks from 0 on, got {max_clock_error}"
+            )
+        self.max_clock_error = max_clock_error or 0.0
+        clock = EventClock(monotonic=False) if config.lease_ticks else None
         if disk is None:
             disk = MemoryDisk(MemoryStorage(), MemoryStorage.write, _split)
-        super().__init__(config, random, machine, disk, observer, on_failure)
+        super().__init__(config, random, machine, disk, observer, on_failure, clock)
 
     def _make_node(self) -> Node:
         """Duty 8: create the node from its storage, with an empty state machine."""
-        return Node(self.config, self._random, self.disk.storage)
+        return Node(self.config, self._random, self.disk.storage, clock=self._interval)
+
+    def _interval(self) -> Interval:
+        """Duty 10: the bounds of the true time of the present event."""
+        assert self.clock is not None, "only a node with leases reads a clock"
+        now = self.clock()
+        return Interval(now - self.max_clock_error, now + self.max_clock_error)
 
     def _handle_other(self, event: events.Event) -> None:
         if type(event) is events.Resume:
@@ -48,13 +77,20 @@ class MultiPaxosHost(LogHost):
     def resume(self) -> None:
         """Duty 8: start again from the disk, with a state machine that has survived the crash."""
         self._require_down()
-        self.node = Node(self.config, self._random, self.disk.storage, self.applied_index)
+        self.node = Node(
+            self.config, self._random, self.disk.storage, self.applied_index, self._interval
+        )
 
     def begin_write(self) -> list[Message]:
         """Duties 1 to 3, first half."""
         ready: Ready = (self.node or self._up()).ready()
         self.writing = ready
-        if ready.votes or ready.max_bal is not None or ready.commit_index is not None:
+        if (
+            ready.votes
+            or ready.max_bal is not None
+            or ready.commit_index is not None
+            or ready.lease_vote
+        ):
             self.disk.write(ready)
         return ready.messages
 
@@ -63,7 +99,9 @@ class MultiPaxosHost(LogHost):
         commit index need not.
         """
         ready = self.writing
-        return ready is not None and bool(ready.votes or ready.max_bal is not None)
+        return ready is not None and bool(
+            ready.votes or ready.max_bal is not None or ready.lease_vote
+        )
 
     def finish_write(self) -> list[Message]:
         """Duties 1 to 4 and 9, second half."""
@@ -74,6 +112,8 @@ def _split(ready: Ready) -> Iterator[Ready]:
     """Split the writes of a Ready into the smallest ones, in the order of duty 1."""
     if ready.max_bal is not None:
         yield _write(max_bal=ready.max_bal)
+    if ready.lease_vote is not None:
+        yield _write(lease_vote=ready.lease_vote)
     for run in ready.votes:
         for slot, command in enumerate(run.commands, run.first_slot):
             yield _write(votes=[Run(run.ballot, slot, [command])])
@@ -82,7 +122,10 @@ def _split(ready: Ready) -> Iterator[Ready]:
 
 
 def _write(
-    max_bal: Ballot | None = None, votes: Iterable[Run] = (), commit_index: int | None = None
+    max_bal: Ballot | None = None,
+    votes: Iterable[Run] = (),
+    commit_index: int | None = None,
+    lease_vote: LeaseVote | None = None,
 ) -> Ready:
     """A Ready with nothing but writes."""
-    return Ready(max_bal, [*votes], commit_index, [], [], None)
+    return Ready(max_bal, [*votes], commit_index, [], [], None, lease_vote=lease_vote)

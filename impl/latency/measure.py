@@ -21,8 +21,11 @@ from impl.simulation.workload import Workload
 
 _NEVER = 1e9
 """The factor by which the clocks of nodes are slowed down that must not start an election."""
-_LEASE_TICKS = 8
-"""Shorter than an election timeout, so it adds nothing to an outage."""
+_LEASE_TICKS = {"raft": 8, "multi-paxos": 10**9}
+"""Raft's lease is shorter than an election timeout, so it adds nothing to an outage.
+
+That of Multi-Paxos outlasts the measurement, so no read queues behind the write of a renewal.
+"""
 _UNLIKELY = 10
 """A random time is almost never more than this many times its mean."""
 
@@ -67,7 +70,7 @@ def _run(
 ) -> list[int]:
     rest = _rest(deployment, fsync)
     clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
-    settings = {"lease_ticks": _LEASE_TICKS} if method.leases else {}
+    settings = {"lease_ticks": _LEASE_TICKS[method.protocol]} if method.leases else {}
     cluster = SimulatedCluster(
         method.protocol,
         len(deployment.places),

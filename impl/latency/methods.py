@@ -8,7 +8,14 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from impl.latency.minimum import Deployment, commit, decree, quorum_read, read_index
+from impl.latency.minimum import (
+    Deployment,
+    commit,
+    decree,
+    paxos_lease_read,
+    quorum_read,
+    read_index,
+)
 
 
 @dataclass(frozen=True)
@@ -22,7 +29,7 @@ class Method:
     reads: bool
     """Whether it is a read. Otherwise, it is a command that is applied once."""
     led: bool
-    """Whether its latency includes the round trip to a stable leader."""
+    """Whether its latency depends on the place of a stable leader."""
     minimum: Callable[[Deployment, int, int, int], int]
     """The formula for the minimum in microseconds. Its arguments are the deployment, the leader,
     the client's node and the time of a write.
@@ -49,9 +56,15 @@ METHODS: Final = (
         lambda d, leader, client, _: d.round_trip(client, leader),
         leases=True,
     ),
+    Method(
+        "multi-paxos-lease-read",
+        "multi-paxos",
+        True,
+        True,
+        lambda d, leader, client, _: paxos_lease_read(d, leader, client),
+        leases=True,
+    ),
 )
 
-ANSWER: Final = tuple(
-    method for method in METHODS if method.name in ("raft", "read-index", "lease-read")
-)
+ANSWER: Final = tuple(method for method in METHODS if method.reads or method.name == "raft")
 """The methods in the short answer."""

@@ -87,3 +87,8 @@ def read_index(deployment: Deployment, leader: int, client: int) -> int:
 def quorum_read(deployment: Deployment, client: int) -> int:
     """A read by a quorum, at any node and without a leader. Nothing is written."""
     return deployment.quorum_round_trip(client)
+
+
+def paxos_lease_read(deployment: Deployment, leader: int, client: int) -> int:
+    """A read in Multi-Paxos with leases. The leader asks nobody, any other node a quorum."""
+    return 0 if client == leader else quorum_read(deployment, client)

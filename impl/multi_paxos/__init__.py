@@ -11,7 +11,7 @@ There is no second way to learn them.
 Any node can answer a read, after one round trip to its nearest quorum. The leader is not needed,
 and no slot is used: a quorum of voters has a member in every other quorum. A read waits for the
 last slot in which one of them has voted. So the leader proposes no-ops up to the last slot in which
-any node has voted.
+any node has voted. With `Config.lease_ticks`, the leader answers its reads alone (`lease.py`).
 
 The caller passes events to the node with `tick`, `step`, `propose`, `propose_batch` and `read`. The
 node answers with a `Ready`: work for the caller, which `advance` ends.
@@ -44,11 +44,15 @@ The caller's duties:
    forwarded proposal is duplicated, it is proposed twice. Clients that must avoid this number their
    commands. Messages are values: do not change them, nor their lists.
 7. **Tick** at regular intervals. An election takes 1 to 2 times `election_ticks` ticks. Safety does
-   not depend on time.
+   not depend on ticks.
 8. **Restart** a node that crashed from its storage, and say how much its state machine has applied.
 9. **Reads.** Answer a read of `read_states` from the state machine after it has applied
    `read_index`. If no answer comes within an election timeout, ask again. Contexts tell reads
    apart, also those before a restart, so use each only once.
+10. **Leases**, if they are on. Persist `lease_vote` after `max_bal`, before `messages_after_write`
+    leave, and restore it at a restart. Each call of `clock` must return an interval that contains
+    the true time of that call. A wrong clock can make reads stale, but never changes the log.
+    Stop all members before you turn leases on or off.
 
 Malformed messages raise MessageError and change nothing. Messages of unknown senders are ignored
 and counted (`ignored_messages`). The log is kept whole: there is no compaction.
@@ -56,12 +60,15 @@ and counted (`ignored_messages`). The log is kept whole: there is no compaction.
 
 from impl.multi_paxos.config import Config
 from impl.multi_paxos.errors import NotLeader, Overloaded, ProposalRefused
+from impl.multi_paxos.lease import Interval, LeaseVote
 from impl.multi_paxos.log import NOOP, Commands, Log, Run, Vote
 from impl.multi_paxos.messages import (
     Accept,
     Accepted,
     Behind,
     Commit,
+    LeaseGrant,
+    LeaseRequest,
     Message,
     Nack,
     Prepare,
@@ -86,6 +93,10 @@ __all__ = [
     "Commit",
     "Config",
     "ConfigError",
+    "Interval",
+    "LeaseGrant",
+    "LeaseRequest",
+    "LeaseVote",
     "Log",
     "MemoryStorage",
     "Message",

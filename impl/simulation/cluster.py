@@ -30,7 +30,7 @@ class SimulatedCluster:
     """One of PROTOCOLS."""
     nodes: int = 3
     settings: Mapping[str, Any] = field(default_factory=dict)
-    """Settings for every node, as in the protocol's Config."""
+    """For every node: the protocol's Config, and Multi-Paxos's `max_clock_error`."""
     link: Link = Link()
     links: Mapping[Way, Link] = field(default_factory=dict)
     """Links that differ from `link`, by sender and receiver."""
@@ -48,6 +48,8 @@ class SimulatedCluster:
 
     Where `clocks` or a fault asks for more, only the ticks come later or earlier.
     """
+    clock_error: int | None = None
+    """For leases of Multi-Paxos: how far a clock may be off; by default `max_clock_error` ticks."""
 
     @property
     def ids(self) -> tuple[int, ...]:
@@ -103,7 +105,10 @@ class SimulatedCluster:
             settings = {"dynamic_members": self.spares > 0, **self.settings}
             return RaftHost(raft.Config(n, self.voters, **settings), random, machine, tracer)
         if self.protocol == "multi-paxos":
-            return MultiPaxosHost(multi_paxos.Config(n, self.ids, **self.settings), random, machine)
+            settings = dict(self.settings)
+            error = settings.pop("max_clock_error", 0)
+            config = multi_paxos.Config(n, self.ids, **settings)
+            return MultiPaxosHost(config, random, machine, max_clock_error=error)
         return PaxosHost(
             paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine
         )

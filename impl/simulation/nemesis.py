@@ -178,10 +178,17 @@ def draw_strandings(seed: int, duration: int) -> tuple[Fault, ...]:
 
 
 def with_leases(seed: int, cluster: SimulatedCluster) -> SimulatedCluster:
-    """A Raft cluster with random leases.
+    """A cluster of Raft or Multi-Paxos with random leases.
 
     Long ones outlast an election, so new leaders must wait.
     """
     random = Random(f"leases of {seed}")
-    lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}
+    lease: dict[str, float]
+    if cluster.protocol == "multi-paxos":
+        lease = {
+            "lease_ticks": random.choice((8, 20, 50)),
+            "max_clock_error": random.choice((1, 10)),
+        }
+    else:
+        lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}
     return replace(cluster, settings={**cluster.settings, **lease})

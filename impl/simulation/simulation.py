@@ -23,13 +23,14 @@ from impl.host.events import (
     Transfer,
 )
 from impl.host.host import Host
+from impl.host.multi_paxos_host import MultiPaxosHost
 from impl.host.raft_host import RaftHost
 from impl.raft import Role, Tracer
 from impl.raft.messages import InstallSnapshot
 from impl.simulation import faults
 from impl.simulation.changes import Operator
 from impl.simulation.clients import Clients, Handler
-from impl.simulation.clocks import DriftingClock
+from impl.simulation.clocks import DriftingClock, SynchronizedClock
 from impl.simulation.cluster import SimulatedCluster
 from impl.simulation.faults import Fault, LastingFault
 from impl.simulation.history import Operation
@@ -114,10 +115,17 @@ class Simulation:
             self.inject(fault)
         self.clients = Clients(self, workload, Random(f"clients of {seed}"))
 
-    def _make_clocks(self) -> dict[int, DriftingClock]:
-        cluster, random, clocks = self.cluster, Random(f"readings of {self.seed}"), {}
+    def _make_clocks(self) -> dict[int, DriftingClock | SynchronizedClock]:
+        cluster, random = self.cluster, Random(f"readings of {self.seed}")
+        clocks: dict[int, DriftingClock | SynchronizedClock] = {}
         for n, host in self.hosts.items():
-            if host.clock is not None:
+            if host.clock is None:
+                continue
+            if isinstance(host, MultiPaxosHost):
+                given = cluster.clock_error
+                error = host.max_clock_error if given is None else given / cluster.tick
+                clocks[n] = SynchronizedClock(random.uniform(-error, error), cluster.tick, error)
+            else:
                 drift = host.config.max_drift if cluster.drift is None else cluster.drift
                 clocks[n] = DriftingClock(random.randrange(1000), cluster.tick, drift)
         return clocks

@@ -25,7 +25,7 @@ from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
 from impl.simulation.faults import Fault
 from impl.simulation.history import Operation as ClientOperation
 from impl.simulation.history import to_text
-from impl.simulation.latency import SECOND
+from impl.simulation.latency import MILLISECOND, SECOND
 from impl.simulation.nemesis import (
     KINDS,
     draw_changes,
@@ -209,13 +209,19 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @click.option(
     "--leases/--no-leases",
     default=None,
-    help="Read by leases, with drifting clocks (raft only). By default, every third seed does.",
+    help="Read by leases, with wrong clocks (not paxos). By default, every third seed does.",
 )
 @click.option(
     "--drift",
     type=click.IntRange(0, 99),
     metavar="PERCENT",
-    help="Read by leases, and let clocks drift this far, even beyond what the nodes allow for.",
+    help="For raft: read by leases, and let clocks drift this far, even beyond the nodes' bound.",
+)
+@click.option(
+    "--clock-error",
+    type=click.IntRange(0, 3_000),
+    metavar="MS",
+    help="For multi-paxos: read by leases, with clocks this far off, even beyond the nodes' bound.",
 )
 @click.option(
     "--model",
@@ -300,6 +306,7 @@ def run_cluster(
     served; 2 usage error; 3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
     kills = asked.pop("kills", None) or 0
+    _check_clock_error(protocol, asked["leases"], asked.get("clock_error"))
     if asked.pop("virtual", False):
         simulated = _virtual_plan(protocol, seed, model)
         return run_real(simulated, runs, history_file, trace_file, json_file)
@@ -383,6 +390,18 @@ def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str,
         raise click.UsageError("--kills needs crash or outage among --faults", context)
 
 
+def _check_clock_error(protocol: str, leases: bool | None, clock_error: int | None) -> None:
+    if clock_error is None:
+        return
+    context = click.get_current_context()
+    if protocol != "multi-paxos":
+        raise click.UsageError("--clock-error is for multi-paxos; raft has --drift", context)
+    if leases is False:
+        raise click.UsageError(
+            "--clock-error: only leases read clocks; leave --no-leases out", context
+        )
+
+
 def _check_raft_options(
     protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None
 ) -> None:
@@ -391,25 +410,32 @@ def _check_raft_options(
         raise click.UsageError("--drift: only leases read clocks; leave --no-leases out", context)
     if protocol == "raft":
         return
-    if leases or drift is not None:
+    if protocol == "multi-paxos" and drift is not None:
+        raise click.UsageError("--drift is for raft; multi-paxos has --clock-error", context)
+    if protocol == "paxos" and (leases or drift is not None):
         option = "--leases" if leases else "--drift"
-        raise click.UsageError(f"{option}: {protocol} has no leases; only raft does", context)
+        raise click.UsageError(
+            f"{option}: {protocol} has no leases; use raft or multi-paxos", context
+        )
     if _MEMBERS in faults and faults != _KINDS:
         raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
 
 
-def _raft_cluster(
+def _with_features(
     cluster: SimulatedCluster,
     seed: int,
     faults: tuple[str, ...],
     leases: bool | None,
     drift: int | None,
+    clock_error: int | None,
 ) -> SimulatedCluster:
     """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
-    if _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
+    if cluster.protocol == "raft" and _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
         cluster = replace(cluster, spares=_SPARES)
     if drift is not None:
         return replace(with_leases(seed, cluster), drift=drift / 100)
+    if clock_error is not None:
+        return replace(with_leases(seed, cluster), clock_error=clock_error * MILLISECOND)
     if leases or (leases is None and seed % 3 == 0):
         return with_leases(seed, cluster)
     return cluster
@@ -427,13 +453,14 @@ def _run(
     clients: int,
     leases: bool | None,
     drift: int | None,
+    clock_error: int | None = None,
 ) -> Run:
     """Simulate the run of a seed with its faults, let the cluster serve clients after them, and
     check the clients' history.
     """
     cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
-    if protocol == "raft":
-        cluster = _raft_cluster(cluster, seed, faults, leases, drift)
+    if protocol != "paxos":
+        cluster = _with_features(cluster, seed, faults, leases, drift, clock_error)
     workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
     schedule = list(
         draw_faults(
@@ -505,11 +532,11 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
     """The next useful command, with the options that repeat the present run."""
     context, last = click.get_current_context(), done[-1].simulation.seed
     again = ["ionian run", done[-1].simulation.cluster.protocol]
-    for option in ("nodes", "seconds", "faults", "model", "clients", "drift"):
+    for option in ("nodes", "seconds", "faults", "model", "clients", "drift", "clock_error"):
         if context.get_parameter_source(option) is ParameterSource.COMMANDLINE:
             value = context.params[option]
             again += [
-                f"--{option}",
+                f"--{option.replace('_', '-')}",
                 (",".join(value) or "none") if option == "faults" else str(value),
             ]
     if context.params["leases"] is not None:
@@ -571,6 +598,8 @@ def _print(out: Console, done: Sequence[Run], full: bool, next_command: str) -> 
             )
             leases = counted(sum(run.has_leases for run in done), "run")
             put(out, f"{changes} of members; {leases} with leases and drifting clocks", 2)
+        elif leased := sum(run.has_leases for run in done):
+            put(out, f"{counted(leased, 'run')} with leases and clock errors", 2)
         put(out, _operations(done), 0)
         print_caveats_of_runs(out, [run.caveats for run in done])
     beyond = f"{NOT_COVERED}: {', '.join(uncovered(last.caveats))}; " if last else ""
@@ -630,15 +659,20 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
     elif run.result is not None:
         if run.result.violation is not None and not full:
             _print_faults(out, run, simulation.history[run.result.violation.operation.line - 1])
-        drift, allowed = simulation.cluster.drift, simulation.cluster.settings.get("max_drift", 0)
-        if drift is not None and drift > allowed:
-            put(
-                out,
-                f"Clocks drift by up to {drift:.0%}, but the leases allow for {allowed:.0%} "
-                "(max_drift).",
-                0,
-            )
+        _print_broken_bounds(out, simulation.cluster)
         print_result(out, run.result)
+
+
+def _print_broken_bounds(out: Console, cluster: SimulatedCluster) -> None:
+    """Say so if the clocks are worse than the leases assume."""
+    drift, allowed = cluster.drift, cluster.settings.get("max_drift", 0)
+    if drift is not None and drift > allowed:
+        found = f"Clocks drift by up to {drift:.0%}"
+        put(out, f"{found}, but the leases allow for {allowed:.0%} (max_drift).", 0)
+    error, allowed = cluster.clock_error, cluster.settings.get("max_clock_error", 0) * cluster.tick
+    if error is not None and error > allowed:
+        found = f"Clocks are off by up to {error / MILLISECOND:g} ms"
+        put(out, f"{found}, but the leases allow for {allowed / MILLISECOND:g} ms.", 0)
 
 
 def _print_stuck(out: Console, simulation: Simulation, start: int) -> None:

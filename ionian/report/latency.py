@@ -23,7 +23,7 @@ def print_answer(out: Console, study: Study, settings: Settings) -> None:
     out.print()
     _print_costs(out, study)
     out.print(Text("* Calculated, not simulated. Clock drift can make lease reads stale."))
-    out.print(Text("Simulated: Ionian's Raft, with assumed round trips and no processing time."))
+    out.print(Text("Simulated: Ionian's code, with assumed round trips and no processing time."))
     out.print(Text(_election_timeout(study)))
 
 
@@ -94,6 +94,8 @@ def _print_costs(out: Console, study: Study) -> None:
     costs = {name: [study.cost("raft", leader)] for name, leader in writes.items()}
     costs["read (ReadIndex)"] = [study.cost("read-index", leader) for leader in leaders]
     costs["read with a leader lease"] = [study.cost("lease-read", leader) for leader in leaders]
+    for name, method in (("read", "quorum-read"), ("read with a lease", _PAXOS_LEASE)):
+        costs[f"Multi-Paxos {name}"] = [study.cost(method, leader) for leader in leaders]
     costs["read at any node, may be stale *"] = [Cost(0, (0,) * (len(leaders) - 1))]
     elsewhere = [f"from another {_region(study)}"] if len(leaders) > 1 else []
     headers = (f"{len(study.deployment.places)} nodes, medians", "beside the leader", *elsewhere)
@@ -187,7 +189,11 @@ _LED = (
     *("write\n\nmin", "\nRaft\np50", "\n\np99", "\nMulti-Paxos\np50", "\n\np99"),
     *("read by\nReadIndex\nmin", "\n\np50", "\n\np99"),
 )
-_LEASED = ("\nleader", "\nclient", "read\nmin", "\np50", "\np99")
+_PAXOS_LEASE = "multi-paxos-lease-read"
+_LEASED = (
+    *("\nleader", "\nclient", "Raft read\nmin", "\np50", "\np99"),
+    *("Multi-Paxos\nmin", "\np50", "\np99"),
+)
 _LEADERLESS = (
     "\n\nclient",
     "write,\nSingle-Decree\nmin",
@@ -232,6 +238,7 @@ def _leased(study: Study) -> Iterator[tuple[str, ...]]:
     for leader in study.homes:
         for client in sorted(study.homes, key=lambda region: region != leader):
             shown = _cells(study, study.find("lease-read", client, leader))
+            shown += _cells(study, study.find(_PAXOS_LEASE, client, leader))
             yield (leader if client == leader else "", client, *shown)
 
 

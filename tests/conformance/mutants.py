@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from tests.conformance.lease_mutants import LEASES
 from tests.conformance.paxos_mutants import MULTI_PAXOS, PAXOS
 from tests.conformance.planting import REPOSITORY, NotApplicable, Replacement, planted
 from tests.conformance.raft_mutants import BEYOND_TRACES, MUTANTS
@@ -121,7 +122,11 @@ def _row(mutant: Replacement, found: Catch | None) -> str:
 
 def everyone() -> list[Replacement]:
     """All mistakes, in `impl/raft`, `impl/paxos` and `impl/multi_paxos`."""
-    packages = {"raft": (*MUTANTS, *BEYOND_TRACES), "paxos": PAXOS, "multi_paxos": MULTI_PAXOS}
+    packages = {
+        "raft": (*MUTANTS, *BEYOND_TRACES),
+        "paxos": PAXOS,
+        "multi_paxos": (*MULTI_PAXOS, *LEASES),
+    }
     return [replace(m, package=package) for package, mistakes in packages.items() for m in mistakes]
 
 

@@ -190,9 +190,17 @@ PAXOS = (
 
 MULTI_PAXOS = (
     Replacement(
-        "an acceptor answers a ballot below its promise", "node.Node._refuses", lambda *_: False
+        "an acceptor answers a ballot below its promise",
+        "node.Node._refuses",
+        lambda *_: False,
+        rule="keep the promise",
     ),
-    Replacement("a promise reports no votes", "node.Node.ready", _reports(lambda votes: [])),
+    Replacement(
+        "a promise reports no votes",
+        "node.Node.ready",
+        _reports(lambda votes: []),
+        rule="report the highest vote",
+    ),
     Replacement(
         "a promise omits the last vote", "node.Node.ready", _reports(lambda votes: votes[:-1])
     ),
@@ -227,12 +235,16 @@ MULTI_PAXOS = (
         lambda f, candidacy: [b""] * len(f(candidacy)),
     ),
     Replacement(
-        "a proposer adopts the lowest vote", "leadership.Candidacy.promise", _keeps_the_lowest_votes
+        "a proposer adopts the lowest vote",
+        "leadership.Candidacy.promise",
+        _keeps_the_lowest_votes,
+        rule="adopt the value of the highest vote",
     ),
     Replacement(
         "any set of acceptors counts as a quorum",
         "tally.Tally.is_quorum",
         lambda _, tally, mask: bool(mask),
+        rule="promises from a quorum",
     ),
     Replacement(
         "a leader takes commands without votes as chosen",
@@ -256,6 +268,7 @@ MULTI_PAXOS = (
         "a batch of commands takes only one slot",
         "leadership.Leadership.propose",
         setting("_next_slot", lambda _, out: out.votes[-1].first_slot + 1),
+        rule="one value per ballot and slot",
     ),
     Replacement("promises of an earlier ballot count", "node.Node._promise", _in_this_ballot),
     Replacement("votes of an earlier ballot count", "node.Node._accepted", _in_this_ballot),

@@ -14,6 +14,7 @@ from tests.conformance.rule_mutants import BREAKING_RULES
 IMPLEMENTED = {
     "raft": (("DeployedRaft", "DurableRaft"), ("raft", "host")),
     "paxos": (("Paxos",), ("paxos",)),
+    "multi-paxos": (("MultiPaxos",), ("multi_paxos",)),
 }
 """For each implementation: its specs, and its folders in `impl/`."""
 MISTAKES = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES)

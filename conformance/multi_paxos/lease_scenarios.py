@@ -1,0 +1,121 @@
+"""Scripted runs with leases. Each is a correct run, and tempts a node to break one rule."""
+
+from __future__ import annotations
+
+from random import Random
+from typing import Any
+
+from conformance.making.duties import demand
+from conformance.making.runs import with_settings
+from conformance.making.situations import reboot, tell
+from conformance.multi_paxos.cluster import MultiPaxosCluster
+from conformance.multi_paxos.moves import ask, lead
+
+_LEASE, _ERROR = 12, 2
+_SURELY_OVER = _LEASE + 4 * _ERROR
+"""After so many ticks, a lease has ended on every clock."""
+_leased = with_settings(
+    election_ticks=3, heartbeat_ticks=1, lease_ticks=_LEASE, max_clock_error=_ERROR
+)
+
+
+def draw_leases(random: Random, _nodes: int) -> dict[str, Any]:
+    """Leases that end before an election or long after it, with exact clocks or bad ones."""
+    return {"lease_ticks": random.choice([3, 6, 12]), "max_clock_error": random.choice([0, 0.5, 2])}
+
+
+def _hold(c: MultiPaxosCluster, n: int, voter: int) -> None:
+    """A node leads, and asks one voter for a lease."""
+    lead(c, n, voter)
+    c.tick(n)
+    ask(c, n, voter)
+
+
+def _read(c: MultiPaxosCluster, n: int) -> None:
+    c.read(n)
+    c.work(n)
+
+
+@_leased
+def holder_reads_alone(c: MultiPaxosCluster) -> None:
+    """A leader renews its lease in time, so no read needs a message."""
+    _hold(c, 1, 2)
+    for reads in range(1, 2 * _LEASE):
+        c.propose(1)
+        tell(c, 1, 2)
+        c.deliver_all(2, 1)  # the command is committed, and not yet applied
+        _read(c, 1)
+        demand(
+            c,
+            len(c.hosts[1].answered) == reads,
+            "n1 leads and hears a quorum, but does not answer a read alone",
+            "A leader keeps its lease, and reads by it.",
+        )
+        c.pause(1)
+        c.tick(1)
+        ask(c, 1, 2)
+
+
+@_leased
+def lease_runs_out(c: MultiPaxosCluster) -> None:
+    """A leader with a late clock is cut off, and reads. A successor with early clocks writes."""
+    _hold(c, 1, 2)
+    for n in c.hosts:
+        c.skew(n, n != 1)
+    lead(c, 3, 2)
+    c.propose(3)
+    for _ in range(_SURELY_OVER):
+        c.pause(1)
+        _hold(c, 3, 2)
+        _read(c, 1)
+
+
+@_leased
+def voter_restarts(c: MultiPaxosCluster) -> None:
+    """The only node that two quorums share restarts while its lease vote runs."""
+    _hold(c, 1, 2)
+    reboot(c, 2)
+    _hold(c, 3, 2)
+
+
+@_leased
+def successor_reads_early(c: MultiPaxosCluster) -> None:
+    """A new leader has its lease, but not yet the command that its predecessor has committed."""
+    _hold(c, 1, 2)
+    c.propose(1)
+    ask(c, 1, 2)
+    c.pause(_SURELY_OVER)
+    lead(c, 3, 2)
+    for _ in range(3):
+        ask(c, 3, 2)
+        _read(c, 3)
+
+
+@_leased
+def deposed_leader_asks_again(c: MultiPaxosCluster) -> None:
+    """A leader wakes up after the lease of its successor has ended, too."""
+    for n in (1, 3, 1):
+        _hold(c, n, 2)
+        c.pause(_SURELY_OVER)
+
+
+@_leased
+def old_lease_request(c: MultiPaxosCluster) -> None:
+    """The first request for a lease arrives again, after a renewal."""
+    _hold(c, 1, 2)
+    earlier = len(c.history[1, 2])
+    c.pause(_LEASE - 1)
+    _hold(c, 1, 2)
+    for number in range(earlier):
+        c.redeliver(1, 2, number)
+    c.work(2)
+
+
+LEASE_SCENARIOS = (
+    holder_reads_alone,
+    lease_runs_out,
+    voter_restarts,
+    successor_reads_early,
+    deposed_leader_asks_again,
+    old_lease_request,
+)
