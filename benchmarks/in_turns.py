@@ -1,4 +1,4 @@
-"""`python -m benchmarks.in_turns CHECKOUT`: the Raft core and `refine impl` beside another release.
+"""`python -m benchmarks.in_turns CHECKOUT`: the cores and `refine impl` beside another release.
 
 The two releases take turns, so a busy machine slows both alike. All times are processor times.
 """
@@ -20,9 +20,9 @@ from conformance.campaign import SEEDS
 
 _CORE = """
 import sys
-from benchmarks.cores import RAFT, rate
+from benchmarks.cores import {core}, rate
 for line in sys.stdin:
-    print(rate(RAFT, *map(int, line.split())), flush=True)
+    print(rate({core}, *map(int, line.split())), flush=True)
 """
 _PROPOSALS = {"one by one": "500 1 0", "batches of 64": "16000 64 0", "alone": "300 1 1"}
 """The arguments of `cores.rate` for one turn."""
@@ -65,11 +65,20 @@ class Worker(subprocess.Popen[str]):
 
 def core(checkout: Path, quick: bool) -> Iterator[str]:
     """The median ratio of the rates, for each way to propose entries (`cores.py`)."""
+    return _rates("the core", _CORE.format(core="RAFT"), checkout, quick)
+
+
+def multi_paxos(checkout: Path, quick: bool) -> Iterator[str]:
+    """The same for Multi-Paxos without leases. The target is 95 % of the rate of 195e72b9."""
+    return _rates("Multi-Paxos", _CORE.format(core="MULTI_PAXOS"), checkout, quick)
+
+
+def _rates(title: str, program: str, checkout: Path, quick: bool) -> Iterator[str]:
     turns = range(1 if quick else _CORE_TURNS)
-    with Worker(ROOT, _CORE) as ours, Worker(checkout, _CORE) as theirs:
+    with Worker(ROOT, program) as ours, Worker(checkout, program) as theirs:
         for name, work in _PROPOSALS.items():
             ratios = [ours.ask(work) / theirs.ask(work) for _ in turns]
-            yield f"the core, {name}: {100 * median(ratios):.0f} % of the other rate"
+            yield f"{title}, {name}: {100 * median(ratios):.0f} % of the other rate"
 
 
 def refinement(checkout: Path, quick: bool) -> Iterator[str]:
@@ -114,7 +123,7 @@ def _seconds(words: list[str], folder: Path, environment: dict[str, str]) -> flo
     return user + after.children_system - before.children_system
 
 
-ROWS = {row.__name__: row for row in (core, refinement, against)}
+ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, against)}
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -15,7 +15,7 @@ from __future__ import annotations
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Option, lemma, quorums
-from spec.multi_paxos import Accepted, MultiPaxos, Time
+from spec.multi_paxos import Accepted, AppliedSlot, MultiPaxos, Time
 from spec.paxos import Proposal
 from spec.voting import Acceptor, Ballot
 
@@ -186,7 +186,7 @@ class MultiPaxosProof(MultiPaxos):
         So a quorum has voted in the slot, and phase 1 of each higher ballot finds a vote there.
         """
         return not self.leases or all(
-            m.slot in self.leader_applied[m.ballot]
+            AppliedSlot(m.ballot, m.slot) in self.leader_applied
             and any(self.chosen_in(m.slot, m.ballot, v) for v in Value)
             for m in self.announcements
         )

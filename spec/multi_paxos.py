@@ -96,6 +96,14 @@ class Announcement:
     slot: Slot
 
 
+@record
+class AppliedSlot:
+    """The leader of a ballot has a slot in its state machine."""
+
+    ballot: Ballot
+    slot: Slot
+
+
 class MultiPaxos(Protocol):
     """Multi-Paxos: a value is chosen for each slot of a log, and one promise covers all slots."""
 
@@ -127,7 +135,7 @@ class MultiPaxos(Protocol):
     """All lease votes ever sent."""
     announcements: Set[Announcement]
     """All news of chosen slots ever sent."""
-    leader_applied: Map[Ballot, Set[Slot]]
+    leader_applied: Set[AppliedSlot]
     """The slots that a read at each ballot's leader sees."""
     read_was_stale: History[bool]
     """Whether a read has missed a slot of which a client may have heard."""
@@ -146,7 +154,7 @@ class MultiPaxos(Protocol):
         self.bound_until = Map({a: Time(0) for a in Acceptor})
         self.lease_grants = Set()
         self.announcements = Set()
-        self.leader_applied = Map({b: Set() for b in Ballot})
+        self.leader_applied = Set()
         self.read_was_stale = False
 
     @action("ballot {b} asks all for promises")
@@ -313,7 +321,7 @@ class MultiPaxos(Protocol):
         require(self.true_time < t)
         self.true_time = t
 
-    @action("{a} grants ballot {b} a lease until {until}; it takes the time for {earliest}")
+    @action("{a} grants ballot {b} a lease until {until}; its clock says {earliest}")
     def vote_for_lease(self, a: Acceptor, b: Ballot, until: Time, earliest: Time) -> None:
         """Acceptor a votes for a lease, or extends it. Its clock shows `earliest` or later."""
         require(self.leases)
@@ -344,16 +352,16 @@ class MultiPaxos(Protocol):
         require(self.chosen_in(s, b, v))
         self.announcements |= {Announcement(b, s)}
         if in_force("a read sees what its leader has committed"):
-            self.leader_applied[b] |= {s}
+            self.leader_applied |= {AppliedSlot(b, s)}
 
     @action("ballot {b} applies slot {m.slot}")
     def apply_announced(self, b: Ballot, m: Announcement) -> None:
         """The leader of ballot b hears that a slot is chosen, perhaps while it still follows."""
         require(self.leases)
         require(m in self.announcements)
-        self.leader_applied[b] |= {m.slot}
+        self.leader_applied |= {AppliedSlot(b, m.slot)}
 
-    @action("ballot {b} ANSWERS a read by its lease; it takes the time for {latest}")
+    @action("ballot {b} ANSWERS a read by its lease; its clock says {latest}")
     def read_by_lease(self, b: Ballot, q: Quorum[Acceptor], latest: Time) -> None:
         """The leader of ballot b answers a read alone. Its clock shows `latest` or earlier."""
         require(self.leases)
@@ -361,7 +369,9 @@ class MultiPaxos(Protocol):
         require(self.lease_lasts(b, latest), rule="read only while the lease lasts")
         # The lease keeps later leaders from committing. It says nothing about earlier ones.
         require(self.has_applied_reports(b, q), rule="apply the reported slots first")
-        misses_a_slot = any(m.slot not in self.leader_applied[b] for m in self.announcements)
+        misses_a_slot = any(
+            AppliedSlot(b, m.slot) not in self.leader_applied for m in self.announcements
+        )
         self.read_was_stale = self.read_was_stale or misses_a_slot
 
     def lease_lasts(self, b: Ballot, t: Time) -> bool:
@@ -376,7 +386,7 @@ class MultiPaxos(Protocol):
     def has_applied_reports(self, b: Ballot, q: Quorum[Acceptor]) -> bool:
         """Whether the leader of b has applied each slot, unless all of q report no vote in it."""
         return all(
-            s in self.leader_applied[b] or Promise(a, b, s, None) in self.promises
+            AppliedSlot(b, s) in self.leader_applied or Promise(a, b, s, None) in self.promises
             for s in Slot
             for a in q
         )

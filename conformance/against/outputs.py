@@ -34,6 +34,12 @@ class _Record:
     kind: str
     fields: dict[str, object]
 
+    def __eq__(self, other: object) -> bool:
+        """A field that only one version has makes no difference while it is None."""
+        if not isinstance(other, _Record) or self.kind != other.kind:
+            return False
+        return all(self.fields.get(n) == other.fields.get(n) for n in self.fields | other.fields)
+
     def __repr__(self) -> str:
         shown = {name: value for name, value in self.fields.items() if name not in _ADDRESS}
         values = ", ".join(f"{name}={value!r}" for name, value in shown.items())

@@ -15,12 +15,13 @@ def test_a_folder_that_is_no_checkout(tmp_path, capsys):
 
 
 @pytest.mark.slow
-def test_each_side_runs_its_own_checkout(tmp_path, capsys):
+@pytest.mark.parametrize("row", ["core", "multi_paxos"])
+def test_each_side_runs_its_own_checkout(row, tmp_path, capsys):
     folder = tmp_path / "benchmarks"
     folder.mkdir()
     (folder / "__init__.py").touch()
-    (folder / "cores.py").write_text("RAFT = None\nrate = lambda *_: 1e30\n")
-    assert main([str(tmp_path), "--quick", "--rows", "core"]) == 0
+    (folder / "cores.py").write_text("RAFT = MULTI_PAXOS = None\nrate = lambda *_: 1e30\n")
+    assert main([str(tmp_path), "--quick", "--rows", row]) == 0
     assert capsys.readouterr().out.count(": 0 % of the other rate") == 3
 
 
