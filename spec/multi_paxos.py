@@ -27,6 +27,7 @@ from spec.language import (
     Ordered,
     Protocol,
     Quorum,
+    Rung,
     Scope,
     Set,
     Switch,
@@ -109,6 +110,36 @@ class MultiPaxos(Protocol):
 
     default_scope = Scope(acceptor=3, ballot=2, slot=2, value=2)
     optional_parts = (Scope(leases=1, slot=1, value=1, time=2),)
+    scope_ladder = (
+        Rung(
+            Scope(slot=1),
+            shows=(
+                "report the highest vote",
+                "one value per ballot and slot",
+                "promises from a quorum",
+                "adopt the value of the highest vote",
+                "keep the promise",
+            ),
+        ),
+        Rung(Scope(slot=2)),
+        Rung(Scope(ballot=3, slot=1)),
+        Rung(
+            Scope(leases=1, slot=1, value=1, time=2),
+            shows=(
+                "wait until the last lease vote has ended",
+                "an acceptor uses the early end of its clock",
+                "never shorten a lease vote",
+                "lease votes survive a restart",
+                "grant a lease only to the promised ballot",
+                "propose only after a lease",
+                "read only while the lease lasts",
+                "a leader uses the late end of its clock",
+                "apply the reported slots first",
+                "a read sees what its leader has committed",
+            ),
+        ),
+        Rung(Scope(leases=1, acceptor=2, slot=2, value=1, time=3)),
+    )
 
     max_bal: Map[Acceptor, Option[Ballot]]
     """The highest ballot that the acceptor has taken part in, in any slot."""

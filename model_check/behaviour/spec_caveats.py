@@ -9,6 +9,7 @@ from model_check.behaviour.no_effect import declared_in_vain
 from model_check.behaviour.redefined import redefinitions, replaced_helpers, replaced_methods
 from model_check.behaviour.switches import left_out_properties, switches_off
 from spec.language import Protocol, ir
+from spec.language.optional_parts import not_taken_over
 
 
 def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
@@ -50,7 +51,9 @@ def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
     )
     is_explained = bool(vars(owner).get("leaves_out"))
     dropped = () if is_explained else (*spec.dropped_actions, *spec.dropped_switches)
+    lacking = [name for name in not_taken_over(spec) if name not in dict(spec.ir.switches)]
     return (
         *naming("switched_off", "dropped from the base class", dropped, routine=True),
+        *naming("switched_off", "optional parts, not taken over", lacking, routine=True),
         *naming("skipped", NOT_COVERED, filter(None, [spec.leaves_out]), routine=True),
     )

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
 from spec.language import IonianError, Protocol, Rung, Scope, ScopeError
+from spec.language.optional_parts import not_taken_over
 
 EXAMPLE = 'scope_ladder = (Rung(Scope(node=3), shows=("a rule",)), Rung(Scope(node=5)))'
 
@@ -33,7 +34,9 @@ class Ladder:
         try:
             if not isinstance(declared, tuple | list) or not all(map(_is_rung, declared)):
                 raise IonianError(f"expected a tuple of rungs; write {EXAMPLE}")
-            return cls(spec, tuple(_completed(spec, owner, rung) for rung in declared))
+            lacking = () if owner is spec else not_taken_over(spec)
+            rungs = (rung for rung in declared if not any(map(rung.scope.sizes.get, lacking)))
+            return cls(spec, tuple(_completed(spec, owner, rung) for rung in rungs))
         except IonianError as error:
             if owner is not spec and isinstance(error, ScopeError):
                 return cls(spec, ())  # the class has more sorts than its base, or needs larger ones

@@ -42,7 +42,8 @@ PAGES = {
     ),
     "paxos": Page(
         "The rules of Paxos",
-        'The paper is Lamport\'s "Paxos Made Simple" (2001).',
+        'The paper is Lamport\'s "Paxos Made Simple" (2001). "Spanner" is the paper of Corbett '
+        "et al. (2012).",
         {"paxos": "Single-Decree Paxos", "multi-paxos": "Multi-Paxos", "voting": "Voting"},
     ),
 }

@@ -39,6 +39,10 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
         if name not in switches:
             found = f"a scope in `optional_parts` begins with `{name}`, which is not a switch"
             raise class_text(cls).place_of("optional_parts").error(f"{found}; put the switch first")
+    for name in not_taken_over(cls):
+        if name in cls.__annotations__:
+            found = f"`{name}` is an optional part of a base class"
+            raise class_text(cls).place_of(name).error(f"{found}; choose another name")
     return without_parts(protocol, (*names, *not_taken_over(cls)))
 
 

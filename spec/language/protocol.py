@@ -354,22 +354,7 @@ class Protocol:
 
     @classmethod
     def _complete(cls, scope: Scope | None) -> Scope:
-        names = cls.scope_names()
-        given = scope or cls.default_scope or Scope()
-        # The sort of an optional part is in the scope if it is given, or if its part is on.
-        sizes = sizes_of_parts(cls, given.sizes) | dict(given.sizes)
-        optional = [name for name in cls.sort_names() if name in sizes and name not in names]
-        given = given.replace(**{name: sizes[name] for name in optional})
-        names |= dict.fromkeys(optional, 1)
-        off = tuple(name for name in parts_of(cls) if not sizes.get(name))
-        if len(off) < len(parts_of(cls)):
-            names |= dict.fromkeys(_without(cls, off).sort_names(), 1)  # type: ignore[arg-type]
-        for name in filter(given.sizes.get, not_taken_over(cls)):
-            if name not in dict(cls.ir.switches):
-                raise ScopeError(
-                    f"{cls.ir.name} does not take over the optional part `{name}`; "
-                    f"write in it: optional_parts = {cls.__mro__[1].__name__}.optional_parts"
-                )
+        given, names = _with_optional_sorts(cls, scope or cls.default_scope or Scope())
         switches = {name: given.sizes.get(name, 0) for name, _ in cls.ir.switches}
         for name in given.sizes:
             if name in cls.dropped_switches:
@@ -626,6 +611,27 @@ def _read(cls: type[Protocol]) -> None:
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)
+
+
+def _with_optional_sorts(cls: type[Protocol], given: Scope) -> tuple[Scope, dict[str, int]]:
+    """A scope with the sizes that its optional parts need, and the least value of all it must set.
+
+    The sort of an optional part is in the scope if its part is on, or if its size is given.
+    """
+    names, sizes = cls.scope_names(), dict(given.sizes)
+    for name in not_taken_over(cls):
+        if name not in dict(cls.ir.switches) and sizes.pop(name, 0):
+            owner = next(base for base in cls.__mro__ if vars(base).get("optional_parts"))
+            raise ScopeError(
+                f"{cls.ir.name} does not take over the optional part `{name}`; "
+                f"write in it: optional_parts = {owner.__name__}.optional_parts"
+            )
+    if defaults := sizes_of_parts(cls, sizes):
+        sizes = {name: size for name, size in defaults.items() if name not in names} | sizes
+        off = tuple(name for name in parts_of(cls) if not sizes.get(name))
+        names |= dict.fromkeys(_without(cls, off).sort_names(), 1)  # type: ignore[arg-type]  # classes are hashable
+    names |= {name: 1 for name in cls.sort_names() if name in sizes}
+    return Scope(**sizes), names
 
 
 def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:

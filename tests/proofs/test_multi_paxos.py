@@ -25,6 +25,20 @@ OPEN_WITHOUT = {
     "adopt the value of the highest vote": Obligation("phase_2a", "proposals_are_safe"),
     "report the highest vote": Obligation("phase_1b", "promises_report_the_highest"),
     "keep the promise": Obligation("phase_2b", "promises_bind"),
+    "wait until the last lease vote has ended": Obligation("vote_for_lease", "running_grants_bind"),
+    "an acceptor uses the early end of its clock": Obligation(
+        "vote_for_lease", "running_grants_bind"
+    ),
+    "never shorten a lease vote": Obligation("vote_for_lease", "running_grants_bind"),
+    "lease votes survive a restart": Obligation("restart_lease_voter", "running_grants_bind"),
+    "grant a lease only to the promised ballot": Obligation("vote_for_lease", "grants_go_up"),
+    "propose only after a lease": Obligation("phase_2a", "proposers_have_had_a_lease"),
+    "read only while the lease lasts": Obligation("read_by_lease", "no_stale_lease_read"),
+    "a leader uses the late end of its clock": Obligation("read_by_lease", "no_stale_lease_read"),
+    "apply the reported slots first": Obligation("read_by_lease", "no_stale_lease_read"),
+    "a read sees what its leader has committed": Obligation(
+        "announce_chosen", "announcements_are_chosen"
+    ),
 }
 
 
@@ -50,9 +64,12 @@ def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
     status, found = proved(tmp_path, "--seed", str(seed))
     assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])
     assert len(found["obligations"]) == len(obligations_of(MultiPaxosProof))
-    out = capsys.readouterr().out
-    assert "\nproperties: agreement, validity, stability, refinement of ConsensusLog\n" in out
-    assert out.endswith("for any cluster size and number of ballots, slots, values and messages\n")
+    out = " ".join(capsys.readouterr().out.split())
+    assert "properties: agreement, validity, stability, one_lease_holder, " in out
+    assert "no_stale_lease_read, refinement of ConsensusLog with and without: leases" in out
+    assert out.endswith(
+        "for any cluster size and number of ballots, slots, times, values and messages"
+    )
 
 
 def test_the_listing_names_the_proof(capsys):

@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 
+from ionian import check
+from model_check.explore.ladder import Ladder
 from spec.consensus_log import ConsensusLog
 from spec.language import Protocol, Scope
 from spec.multi_paxos import MultiPaxos
@@ -72,7 +74,7 @@ def test_every_rule_is_tested() -> None:
     marks = test_without_a_rule_a_property_fails.pytestmark
     tested = {getattr(case, "values", case)[1] for case in marks[0].args[1]}
     assert tested == {
-        name for protocol in (ConsensusLog, MultiPaxos) for _, name in protocol.ir.rules
+        name for protocol in (ConsensusLog, MultiPaxos()) for _, name in protocol.ir.rules
     }
 
 
@@ -101,3 +103,23 @@ def test_every_witness_is_reached(explore: Explore, protocol: Protocol) -> None:
     states = explore(protocol).states
     for witness in protocol.ir.of_kind("witness"):
         assert any(protocol.holds(witness, state) for state in states), witness.name
+
+
+ONE_VOTER = Scope(acceptor=1, ballot=2, slot=1, value=1, leases=1)
+
+
+def test_with_leases_a_successor_reads_alone(explore: Explore) -> None:
+    protocol = MultiPaxos(ONE_VOTER)
+    found = explore(protocol)
+    assert (len(found.states), found.violated) == (0, "")
+    for witness in protocol.ir.of_kind("witness"):
+        assert any(protocol.holds(witness, state) for state in found.states), witness.name
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "rule", sorted(dict(MultiPaxos.ir.rules).keys() - dict(MultiPaxos().ir.rules).keys())
+)
+def test_the_rung_of_leases_shows_each_of_their_rules(rule: str) -> None:
+    rung = Ladder.of(MultiPaxos).showing([rule])
+    assert check(MultiPaxos(rung.scope, without=(rule,)), symmetry=True).verdict == "violated"

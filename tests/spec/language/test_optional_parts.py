@@ -1,0 +1,67 @@
+"""An optional part leaves no trace while it is off, and a subclass has it only on request."""
+
+import pytest
+
+from ionian import check
+from ionian.cli.common import build
+from ionian.explorer.address import read_address
+from model_check.behaviour.specs import find_protocol
+from model_check.explore.ladder import Ladder
+from spec.language import Scope, ScopeError, SpecError
+from spec.multi_paxos import MultiPaxos
+
+SMALL = Scope(acceptor=1, ballot=2, slot=1, value=1)
+
+
+@pytest.fixture
+def subclass(tmp_path):
+    def make(line):
+        file = tmp_path / "mine.py"
+        imports = "from spec.language import *\nfrom spec.multi_paxos import MultiPaxos\n"
+        file.write_text(f"{imports}class Mine(MultiPaxos):\n    {line}\n")
+        return find_protocol(str(file))
+
+    return make
+
+
+def test_its_sort_and_its_rules_come_with_the_switch():
+    off, on = MultiPaxos(SMALL), MultiPaxos(SMALL.replace(leases=1))
+    assert (off.scope, len(off.ir.sorts), len(off.ir.rules)) == (SMALL, 4, 5)
+    assert (on.scope, len(on.ir.rules)) == (SMALL.replace(leases=1, time=2), 15)
+
+
+def test_its_sizes_are_the_defaults_of_commands():
+    scope = build("multi-paxos", {"leases": 1, "value": 3}, [], []).scope
+    assert scope == Scope(acceptor=3, ballot=2, slot=1, value=3, time=2, leases=1)
+
+
+def test_a_link_may_turn_it_on():
+    address = read_address(MultiPaxos(), {"leases": "1", "time": "3"}, [])
+    assert {("leases", 1), ("time", 3)} <= set(address.sizes)
+
+
+def test_a_subclass_lacks_it_and_says_so(subclass):
+    mine = subclass("pass")
+    assert "leases" in str(check(mine(SMALL), engine="interpreter").caveats)
+    assert Ladder.of(mine).rungs == Ladder.of(MultiPaxos).rungs[:3]
+    assert mine(SMALL.replace(leases=0)).scope == SMALL
+    with pytest.raises(ScopeError, match="optional_parts = MultiPaxos.optional_parts"):
+        mine(SMALL.replace(leases=1))
+
+
+def test_a_subclass_takes_it_over(subclass):
+    mine = subclass("optional_parts = MultiPaxos.optional_parts")
+    assert mine.ir.actions == MultiPaxos.ir.actions
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("optional_parts = ('leases',)", "must be a tuple of scopes"),
+        ("optional_parts = (Scope(time=2, leases=1),)", "put the switch first"),
+        ("leases: Switch", "choose another name"),
+    ],
+)
+def test_refused(subclass, line, message):
+    with pytest.raises(SpecError, match=message):
+        subclass(line)
