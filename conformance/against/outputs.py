@@ -28,7 +28,7 @@ class Contrast:
 
 
 @dataclass(frozen=True)
-class _Record:
+class _Record:  # noqa: PLW1641  # its dict has no hash anyway
     """An object, without its class. The two versions share no class."""
 
     kind: str
