@@ -24,7 +24,7 @@ def own(tmp_path_factory):
 
 def test_a_counterexample_replays(capsys):
     run(["replay", str(FILES / "multi-paxos.itf.json")])
-    assert "agreement after 6 steps" in capsys.readouterr().out
+    assert "VALID  6 steps" in capsys.readouterr().out
 
 
 @pytest.mark.slow

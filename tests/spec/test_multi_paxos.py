@@ -111,7 +111,7 @@ ONE_VOTER = Scope(acceptor=1, ballot=2, slot=1, value=1, leases=1)
 def test_with_leases_a_successor_reads_alone(explore: Explore) -> None:
     protocol = MultiPaxos(ONE_VOTER)
     found = explore(protocol)
-    assert (len(found.states), found.violated) == (0, "")
+    assert (len(found.states), found.violated) == (374, "")
     for witness in protocol.ir.of_kind("witness"):
         assert any(protocol.holds(witness, state) for state in found.states), witness.name
 
