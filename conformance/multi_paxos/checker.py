@@ -29,7 +29,7 @@ from conformance.judging.reads import Reads
 from conformance.judging.violation import sent_before_written
 from conformance.multi_paxos.leases import Leases
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
-from conformance.paxos.acceptors import PROMISE, PaxosChecker, Step
+from conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from conformance.paxos.translation import Translation
 from impl.host import events
 from impl.multi_paxos import Commands, messages
@@ -39,7 +39,8 @@ from model_check.behaviour.wording import counted
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
-from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
+from spec.language import Step as TakenStep
+from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos, Time
 from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
 
@@ -210,6 +211,8 @@ class Checker(PaxosChecker):
     ) -> None:
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
+        # A read by lease needs the promises for all further slots. An unused one stands for them.
+        needed += self._has_leases
         if needed <= self.slots:
             return
         if needed > MOST_SLOTS:
@@ -243,9 +246,43 @@ class Checker(PaxosChecker):
         if action != _GRANT or self._leases is None:
             super()._take(event, a, step)
             return
+        earliest = self._leases.earliest[event.host]
+        disk = stored(self.hosts[event.host], a, self.translation, [])
+        is_replaced = (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
+        if not (is_replaced and self._grant_earlier(m, earliest)):
+            self._grant(m, earliest)
+
+    def _grant(self, m: LeaseGrant, earliest: Time) -> bool:
         # The disk does not show the promise if the same write has replaced it by a higher one.
-        self.run.take(PROMISE, a, Prepare(ballot))
-        self.search.take(_GRANT, a, ballot, m.until, self._leases.earliest[event.host])
+        self.run.take(PROMISE, m.acceptor, Prepare(m.ballot))
+        return self.search.take(_GRANT, m.acceptor, m.ballot, m.until, earliest)
+
+    def _grant_earlier(self, m: LeaseGrant, earliest: Time) -> bool:
+        """A reply may leave late. Take its step before the acceptor's first one that rules it out.
+
+        False, and the run as before, if there is none, or if the later steps are then impossible.
+        """
+        run = self.run
+        position = next((i for i, step in enumerate(run.steps) if _rules_out(step, m)), None)
+        if position is None:
+            return False
+        start = run.marks()[position]
+        later = self.undo(start)
+        if self._grant(m, min(earliest, run.peek("true_time"))) and run.take_all(later):
+            return True
+        run.back(start)
+        run.take_all(later)
+        return False
+
+
+def _rules_out(step: TakenStep, m: LeaseGrant) -> bool:
+    """Whether a step takes the voter to a higher ballot, or to a longer lease vote."""
+    given = dict(step.arguments)
+    if given.get("a") != m.acceptor:
+        return False
+    if step.action == _GRANT:
+        return (given["b"], given["until"]) > (m.ballot, m.until)
+    return step.action in (PROMISE, VOTE) and given["m"].ballot > m.ballot
 
 
 def _last_slot(m: messages.Message) -> int:

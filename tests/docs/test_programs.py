@@ -23,6 +23,9 @@ QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughp
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
+    "-m benchmarks.in_turns CHECKOUT --rows multi_paxos": (
+        "-m benchmarks.in_turns . --rows multi_paxos --quick"
+    ),
     "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
     "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",

@@ -24,9 +24,10 @@ def _wide(monkeypatch):
 )
 def test_a_correct_cluster(command, capsys):
     assert run(["run", *command, "--seconds", "2", "--runs", "2"]) == 0
-    verdict, covered, *of_raft, operations, following = capsys.readouterr().out.splitlines()
+    verdict, covered, *more, operations, following = capsys.readouterr().out.splitlines()
     features = r"  [1-9]\d* completed changes? of members; 1 run with leases and drifting clocks"
-    assert re.fullmatch(features if "raft" in command else "", "".join(of_raft))
+    expected = {"raft": features, "multi-paxos": "  1 run with leases and clock errors"}
+    assert re.fullmatch(expected.get(command[0], ""), "".join(more))
     thing = "key-value store" if "kv" in command else "register"
     assert verdict == f"LINEARIZABLE  2 runs of {command[0]}: clients saw one consistent {thing}"
     assert re.fullmatch(

@@ -39,21 +39,23 @@ def test_the_answer_fits_a_terminal_and_begins_with_the_cost_of_a_write(
         r"After a leader crash, writes fail for \d\.\d s \(worst of 3 crashes: \d\.\d s\)\.",
         lines[2],
     )
-    assert lines[4:11] == [
+    assert lines[4:13] == [
         "3 nodes, medians                   beside the leader   from another zone",
         "write, best place: zone-b                     1.8 ms       2.6 to 2.8 ms",
         "write, worst place: zone-c                    2.0 ms       3.0 to 3.2 ms",
         "read (ReadIndex)                       0.8 to 1.0 ms       1.6 to 2.2 ms",
         "read with a leader lease                        0 ms       0.8 to 1.2 ms",
+        "Multi-Paxos read                       0.8 to 1.0 ms       0.8 to 1.0 ms",
+        "Multi-Paxos read with a lease                   0 ms       0.8 to 1.0 ms",
         "read at any node, may be stale *                0 ms                0 ms",
         "* Calculated, not simulated. Clock drift can make lease reads stale.",
     ]
-    assert lines[11] == "Simulated: Ionian's Raft, with assumed round trips and no processing time."
+    assert lines[13] == "Simulated: Ionian's code, with assumed round trips and no processing time."
     assert (
-        lines[12]
+        lines[14]
         == "The outage grows with --election-timeout (here 1000 ms). Your disk: --fsync MS."
     )
-    assert len(lines) == 14
+    assert len(lines) == 16
 
 
 def test_a_region_that_all_writes_need_is_named(
@@ -74,7 +76,7 @@ def test_a_region_that_all_writes_need_is_named(
     assert answer(4)[3] == "Writes stop if frankfurt or paris is lost.", (
         "two of four are no majority"
     )
-    assert len(answer(3)) == 15
+    assert len(answer(3)) == 17
 
 
 @pytest.mark.parametrize(
@@ -172,7 +174,7 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
         "seed": 1,
     }
     assert {key: found[key] for key in settings} == settings
-    assert len(found["figures"]) == 2 * 42
+    assert len(found["figures"]) == 2 * 51
     first = found["figures"][0]
     assert first | {"p50_ms": 0, "p99_ms": 0} == {
         "nodes": 3,

@@ -76,7 +76,7 @@ def test_without_jitter_the_closed_form_is_measured(name: str, nodes: int, fsync
         find_topology(name).without_jitter(), nodes, Settings(fsync, operations=3, crashes=1)
     )
     regions = len(found.homes)
-    assert len(found.figures) == 4 * regions**2 + 2 * regions
+    assert len(found.figures) == 5 * regions**2 + 2 * regions
     for figure in found.figures:
         assert figure.p50 == figure.p99 == figure.minimum, figure
 

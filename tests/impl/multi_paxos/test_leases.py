@@ -25,6 +25,7 @@ from impl.multi_paxos import (
     UsageError,
     weighted,
 )
+from tests.docs.pages import DOCS
 from tests.impl.multi_paxos.nodes import (
     FIRST,
     MEMBERS,
@@ -176,3 +177,12 @@ def test_no_clock_is_taken_for_exact():
         leased(1, None)
     with pytest.raises(ConfigError, match="max_clock_error"):
         MultiPaxosHost(Config(1, MEMBERS, lease_ticks=20), lambda _: 0)
+
+
+def test_the_node_of_the_manual_asks_for_a_lease():
+    page = (DOCS / "paxos-leases.md").read_text(encoding="utf-8")
+    names = {}
+    exec(page.partition("```python")[2].partition("```")[0], names)
+    n = names["node"]
+    n.step(Promise(candidate(n), 2, 1, 1, []))
+    assert "LeaseRequest" in kinds(done(n).messages)
