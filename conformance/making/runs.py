@@ -47,8 +47,6 @@ _AFTER_A_ROUTE = 10
 """The number of random actions at the end of a route."""
 _FEATURED = 12
 """The number of runs of a seed with optional features."""
-_SUCCESSIONS = 6
-"""The number of further ones in which leaders follow each other quickly."""
 _RIVALRIES = 25
 """The number of runs of a seed in which logs diverge. Under five nodes, they rarely can."""
 _INTERRUPTIONS = 8
@@ -110,6 +108,8 @@ class Runs:
         interruption: Makes those of one in which changes of members are interrupted.
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
         clock_bound: The setting that says how wrong the clocks of leases may be.
+        featured_runs: The number of runs of a seed with optional features. In half as many further
+            ones, leaders follow each other quickly.
     """
 
     cluster: type[ScriptedCluster]
@@ -132,6 +132,7 @@ class Runs:
     rivalry: Callable[[Any, Random], None] | None = None
     interruption: Callable[[Any, Random], None] | None = None
     clock_bound: str = "max_drift"
+    featured_runs: int = _FEATURED
 
     @property
     def name(self) -> str:
@@ -184,9 +185,12 @@ class Runs:
         if self.interruption is not None and 1 < nodes < 5:
             yield from (self.interruptions(number, seed, nodes) for number in range(_INTERRUPTIONS))
         if self.draw_features is not None:
-            yield from (self.featured(number, seed, nodes) for number in range(_FEATURED))
+            yield from (self.featured(number, seed, nodes) for number in range(self.featured_runs))
             if nodes > 2:
-                yield from (self.successions(number, seed, nodes) for number in range(_SUCCESSIONS))
+                yield from (
+                    self.successions(number, seed, nodes)
+                    for number in range(self.featured_runs // 2)
+                )
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield self.simulation(seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run,

@@ -289,6 +289,7 @@ RUNS = Runs(
     situations=SITUATIONS,
     weighted=True,
     draw_features=draw_leases,
+    featured_runs=6,
     clock_bound="max_clock_error",
 )
 """How `impl/multi_paxos` is run."""

@@ -234,6 +234,17 @@ class MultiPaxosMachine(LogMachine):
         "max_batch_bytes": [1000, 1],
         "max_open_slots": [1000, 2],
     }
+    features: ClassVar = [{}, {"lease_ticks": 4, "max_clock_error": 1}]
+
+    @precondition(lambda self: self.cluster.hosts[1].config.lease_ticks)
+    @rule(ticks=st.sampled_from([0.5, 3, 8]))
+    def pause(self, ticks):
+        self.let("pause", ticks)
+
+    @precondition(lambda self: self.cluster.hosts[1].config.lease_ticks)
+    @rule(n=HOSTS, ahead=st.booleans())
+    def skew(self, n, ahead):
+        self.let("skew", n, ahead)
 
     @rule(n=HOSTS)
     def resume(self, n):

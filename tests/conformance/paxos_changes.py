@@ -196,7 +196,7 @@ def proposals_made_at_the_event(patch: pytest.MonkeyPatch) -> None:
 
     def at_once(self, commands):
         slot = propose_batch(self, commands)
-        if self._leadership is not None:
+        if self._leadership is not None and self._leadership.may_propose:
             self._leadership.propose(self._out)
         return slot
 
