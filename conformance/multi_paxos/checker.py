@@ -40,7 +40,7 @@ from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
 from spec.language import Step as TakenStep
-from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos, Time
+from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
 from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
 
@@ -242,33 +242,42 @@ class Checker(PaxosChecker):
                 yield ballot, _GRANT, LeaseGrant(a, ballot, until)
 
     def _take(self, event: events.Event, a: Acceptor, step: Step) -> None:
-        ballot, action, m = step
-        if action != _GRANT or self._leases is None:
+        _, action, m = step
+        if action == _GRANT:
+            self._grant(m)
+        else:
             super()._take(event, a, step)
-            return
-        earliest = self._leases.earliest[event.host]
-        disk = stored(self.hosts[event.host], a, self.translation, [])
-        is_replaced = (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
-        if not (is_replaced and self._grant_earlier(m, earliest)):
-            self._grant(m, earliest)
 
-    def _grant(self, m: LeaseGrant, earliest: Time) -> bool:
+    def _grant(self, m: LeaseGrant) -> bool:
+        assert self._leases is not None, "only a node with leases votes for one"
+        known = self._leases.earliest[self._host_of(m.acceptor).id]
+        earliest = min(known, self.run.peek("true_time"))  # a late reply goes back in time
         # The disk does not show the promise if the same write has replaced it by a higher one.
         self.run.take(PROMISE, m.acceptor, Prepare(m.ballot))
         return self.search.take(_GRANT, m.acceptor, m.ballot, m.until, earliest)
 
-    def _grant_earlier(self, m: LeaseGrant, earliest: Time) -> bool:
-        """A reply may leave late. Take its step before the acceptor's first one that rules it out.
+    def _host_of(self, a: Acceptor) -> CheckedNode:
+        return next(host for n, host in self.hosts.items() if self.translation.acceptor(n) == a)
 
-        False, and the run as before, if there is none, or if the later steps are then impossible.
-        """
-        run = self.run
-        position = next((i for i, step in enumerate(run.steps) if _rules_out(step, m)), None)
+    def _is_late(self, a: Acceptor, step: Step) -> bool:
+        """A lease vote may be late if another one has replaced it on the disk."""
+        ballot, action, m = step
+        if action != _GRANT:
+            return super()._is_late(a, step)
+        disk = stored(self._host_of(a), a, self.translation, [])
+        return (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
+
+    def _take_earlier(self, a: Acceptor, step: Step) -> bool:
+        """Take a late lease vote before the acceptor's first step that rules it out."""
+        run, (_, action, m) = self.run, step
+        if action != _GRANT:
+            return super()._take_earlier(a, step)
+        position = next((i for i, other in enumerate(run.steps) if _rules_out(other, m)), None)
         if position is None:
             return False
         start = run.marks()[position]
         later = self.undo(start)
-        if self._grant(m, min(earliest, run.peek("true_time"))) and run.take_all(later):
+        if self._grant(m) and run.take_all(later):
             return True
         run.back(start)
         run.take_all(later)

@@ -10,6 +10,7 @@ from conformance.multi_paxos.scenarios import RUNS
 from ionian.cli.main import run
 from tests.conformance.lease_mutants import LEASES
 from tests.conformance.mutants import named
+from tests.conformance.paxos_changes import late_replies
 
 
 def test_the_scripted_runs_conform_and_take_every_kind_of_step():
@@ -23,6 +24,12 @@ def test_the_scripted_runs_conform_and_take_every_kind_of_step():
 @pytest.mark.parametrize("nodes", [1, 2, 3, 5])
 def test_a_random_run_conforms(nodes):
     assert RUNS.featured(0, nodes, nodes).failure is None
+
+
+@pytest.mark.parametrize(("seed", "nodes"), [(3, 4), (6, 5)])
+def test_a_lease_vote_may_leave_after_another_has_replaced_it(seed, nodes, monkeypatch):
+    late_replies(monkeypatch)
+    assert RUNS.featured(seed, seed, nodes).failure is None
 
 
 @pytest.mark.planted
