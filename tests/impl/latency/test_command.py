@@ -214,6 +214,7 @@ def test_json_has_all_figures(tmp_path: Path) -> None:
         ("read", "read-index", False),
         ("read", "quorum-read", True),
         ("read", "lease-read", False),
+        ("read", "multi-paxos-lease-read", False),
     }
 
 
