@@ -19,14 +19,17 @@ import uvloop
 
 from benchmarks import page
 from benchmarks.serve.clusters import ETCD, IONIAN, NO_ETCD, Cluster, until
-from benchmarks.serve.load import Client, calls_within
+from benchmarks.serve.load import NO_H2LOAD, Client, rate
 
 PAGE = page.ROOT / "docs" / "serve.md"
-_LOADS = [(kind, outstanding) for kind in ("writes", "reads") for outstanding in (1, 64)]
+_LOADS = {("writes", 1): 0.7, ("writes", 64): 1.0, ("reads", 1): 0.7, ("reads", 64): 0.9}
+"""By kind and outstanding calls: the share of etcd's rate that Ionian aims at."""
+_ELECTION_TIMEOUT = 1.0
 _SECTION = """## Speed
 
 `python -m benchmarks.serve`: three members on loopback, fsync on, values of 256 bytes, \
-linearizable reads. One grpcio client at the leader shares the cores, which narrows the gap.
+linearizable reads. For the rates, h2load calls the leader with one key, and shares the cores. \
+A member of Ionian can use little more than one core; etcd can use all.
 
 {table}
 
@@ -39,13 +42,14 @@ class Effort:
     """How much is measured."""
 
     rounds: int
-    seconds: float
+    calls: int
+    """In a round with one outstanding call. The others have ten times as many."""
     kills: int
     keys: int
 
 
-FULL = Effort(rounds=5, seconds=2, kills=21, keys=1_000_000)
-QUICK = Effort(rounds=1, seconds=0.2, kills=1, keys=2000)
+FULL = Effort(rounds=7, calls=1000, kills=21, keys=1_000_000)
+QUICK = Effort(rounds=1, calls=50, kills=1, keys=2000)
 
 
 @dataclass
@@ -75,16 +79,13 @@ def _term(cluster: Cluster) -> int:
     return max(int(until(node.status)["raftTerm"]) for node in cluster.running)
 
 
-async def _rates(cluster: Cluster, figures: Figures, seconds: float) -> None:
-    async with Client(cluster.leader().client) as client:
-        await client.fill()
-        for load in _LOADS:
-            kind, outstanding = load
-            spent, began = _processor_seconds(cluster), time.monotonic()
-            call = client.put if kind == "writes" else client.get
-            calls = await calls_within(call, outstanding, seconds)
-            figures.rates[load].append(calls / (time.monotonic() - began))
-            figures.costs[load].append((_processor_seconds(cluster) - spent) / calls)
+def _rate(cluster: Cluster, figures: Figures, load: tuple[str, int], effort: Effort) -> None:
+    kind, outstanding = load
+    calls = effort.calls * min(outstanding, 10)
+    leader = cluster.leader()
+    spent = _processor_seconds(cluster)
+    figures.rates[load].append(rate(leader, kind, outstanding, calls))
+    figures.costs[load].append((_processor_seconds(cluster) - spent) / calls)
 
 
 async def _failover(cluster: Cluster, figures: Figures) -> None:
@@ -126,9 +127,9 @@ async def _measure(effort: Effort, root: Path) -> list[Figures]:
             opened.enter_context(Cluster(program, root / f"small-{number}", 3))
             for number, program in enumerate(programs)
         ]
-        for _ in range(effort.rounds):
+        for load in [*_LOADS] * effort.rounds:
             for cluster, figures in zip(clusters, found, strict=True):
-                await _rates(cluster, figures, effort.seconds)
+                _rate(cluster, figures, load, effort)
         for _ in range(effort.kills):
             for cluster, figures in zip(clusters, found, strict=True):
                 await _failover(cluster, figures)
@@ -162,13 +163,18 @@ def _print_targets(ours: Figures, theirs: Figures) -> None:
     rates = {load: median(ours.rates[load]) / median(theirs.rates[load]) for load in _LOADS}
     failover = median(ours.failovers) / median(theirs.failovers)
     memory = ours.memory / theirs.memory
-    by_load = [(f"{kind}, {n}", f"{rate:.2f}", rate >= 0.8) for (kind, n), rate in rates.items()]
+    by_load = [
+        (f"{aim} for {kind}, {n}", f"{rates[kind, n]:.2f}", rates[kind, n] >= aim)
+        for (kind, n), aim in _LOADS.items()
+    ]
+    wait = ("", f"{ours.slowest_write:.2f} s", ours.slowest_write <= _ELECTION_TIMEOUT)
     page.print_targets(
         [
-            *page.target("0.8 times etcd's rate", by_load),
+            *page.target("share of etcd's rate", by_load),
             *page.target("failover no slower", [("", f"{failover:.2f}", failover <= 1)]),
             *page.target("no election", [("", str(ours.elections), not ours.elections)]),
-            *page.target("at most 2 times the memory", [("", f"{memory:.2f}", memory <= 2)]),
+            *page.target("no more memory", [("", f"{memory:.2f}", memory <= 1)]),
+            *page.target("no write waits for an election timeout", [wait]),
         ]
     )
 
@@ -177,6 +183,8 @@ def measure(quick: bool) -> tuple[str, bool]:
     """The section of the page."""
     if shutil.which(ETCD[0]) is None:
         raise page.BenchmarkError(NO_ETCD)
+    if shutil.which("h2load") is None:
+        raise page.BenchmarkError(NO_H2LOAD)
     effort = QUICK if quick else FULL
     with tempfile.TemporaryDirectory() as root, asyncio.Runner(loop_factory=uvloop.Loop) as runner:
         both = runner.run(_measure(effort, Path(root)))

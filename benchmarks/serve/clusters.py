@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Self, TypeVar
 
+from prometheus_client.parser import text_string_to_metric_families
+
 from impl.runtime.testing.ports import reserve_address
 
 T = TypeVar("T")
@@ -73,6 +75,17 @@ class Node:
         """Its answer to Status, in JSON."""
         with fetch(f"http://{self.http}/v3/maintenance/status", b"{}") as response:
             return json.load(response)
+
+    def metric(self, name: str, **labels: str) -> float:
+        """The sum of the samples in `/metrics` that have this name and these labels."""
+        with fetch(f"http://{self.http}/metrics") as response:
+            lines = [line for line in map(bytes.decode, response) if line.startswith(name)]
+        return sum(
+            sample.value
+            for family in text_string_to_metric_families("".join(lines))
+            for sample in family.samples
+            if sample.name == name and labels.items() <= sample.labels.items()
+        )
 
     def is_healthy(self) -> bool:
         """Whether it serves. Raises RuntimeError if it has ended."""

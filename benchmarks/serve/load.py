@@ -1,19 +1,23 @@
-"""The client of the benchmark: grpcio in one Python process, the same for both servers."""
+"""The clients of the benchmark, the same for both servers: h2load for rates, else grpcio."""
 
 from __future__ import annotations
 
 import asyncio
+import re
+import subprocess
+import tempfile
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable
 from contextlib import suppress
-from itertools import count
 from typing import Self
 
 import grpc
 
-from benchmarks.serve.clusters import PATIENCE
+from benchmarks.page import BenchmarkError
+from benchmarks.serve.clusters import PATIENCE, Node
 from ionian.serve.api import messages as pb
 
+NO_H2LOAD = "h2load is missing; on Debian: apt-get install nghttp2-client"
 VALUE = bytes(range(256))
 _KEYS = 1000
 _PUTS_IN_TXN = 125
@@ -50,10 +54,6 @@ class Client:
         """Write one of a thousand keys."""
         request = pb.PutRequest(key=key(number % _KEYS), value=VALUE)
         return self._put(request.SerializeToString(), timeout=timeout)
-
-    def get(self, number: int) -> Awaitable[bytes]:
-        """Read one of them, linearizably."""
-        return self._range(pb.RangeRequest(key=key(number % _KEYS)).SerializeToString())
 
     async def fill(self, keys: int = _KEYS) -> float:
         """Write so many keys. Returns the seconds of the slowest transaction."""
@@ -113,16 +113,26 @@ class Client:
                 task.cancel()
 
 
-async def calls_within(
-    call: Callable[[int], Awaitable[object]], outstanding: int, seconds: float
-) -> int:
-    """Keep so many calls under way. Returns how many were made."""
-    numbers = count()
-    end = time.monotonic() + seconds
+def rate(node: Node, kind: str, outstanding: int, calls: int) -> float:
+    """The "writes" or linearizable "reads" of one key in a second, on one connection."""
+    method = "Put" if kind == "writes" else "Range"
+    request = pb.PutRequest(value=VALUE) if kind == "writes" else pb.RangeRequest()
+    request.key = key(0)
+    before = _successes(node, method)
+    with tempfile.NamedTemporaryFile(buffering=0) as body:
+        body.write(request.ByteSize().to_bytes(5) + request.SerializeToString())
+        command = [
+            *("h2load", f"-n{calls}", f"-m{outstanding}", "-d", body.name),
+            *("-H", "content-type: application/grpc", "-H", "te: trailers"),
+            f"http://{node.client}/etcdserverpb.KV/{method}",
+        ]
+        report = subprocess.check_output(command, text=True, timeout=PATIENCE)
+    # h2load sees only the status of HTTP, which is 200 for a failed call, too.
+    succeeded = _successes(node, method) - before
+    if succeeded != calls:
+        raise BenchmarkError(f"only {succeeded:.0f} of {calls} {kind} have succeeded")
+    return float(re.search(r"([\d.]+) req/s", report)[1])
 
-    async def work() -> None:
-        while time.monotonic() < end:
-            await call(next(numbers))
 
-    await asyncio.gather(*(work() for _ in range(outstanding)))
-    return next(numbers)
+def _successes(node: Node, method: str) -> float:
+    return node.metric("grpc_server_handled_total", grpc_method=method, grpc_code="OK")

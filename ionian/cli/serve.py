@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import os
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeVar
@@ -19,11 +18,10 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _FOLDER = click.Path(file_okay=False, path_type=Path)
 _EXTRA = (
     "google",
-    "grpc",
+    "h2corn",
     "prometheus_client",
     "sortedcontainers",
     "starlette",
-    "uvicorn",
     "uvloop",
 )
 
@@ -55,12 +53,13 @@ def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
 @click.option("--local", type=click.IntRange(1, 9), metavar="N", help="Run N members, to try them.")
 @_flag("name", "This member's name (default: default).", metavar="NAME")
 @_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
-@_urls("listen-client-urls", "For gRPC (default: http://127.0.0.1:2379).")
+@_urls("listen-client-urls", "For gRPC, JSON and monitoring (default: http://127.0.0.1:2379).")
 @_urls("advertise-client-urls", "The URLs announced to clients (default: the same).")
 @_urls(
-    "listen-client-http-urls", "For JSON and monitoring (default: port 2381 if gRPC's is not set)."
+    "listen-client-http-urls",
+    "A second port, without gRPC (default: 2381 if the first is not set).",
 )
-@_urls("listen-metrics-urls", "For /health, /version and /metrics alone.")
+@_urls("listen-metrics-urls", "For monitoring alone.")
 @_urls("listen-peer-urls", "For the other members.")
 @_urls("initial-advertise-peer-urls", "The URL announced to them (default: the same).")
 @_flag("initial-cluster", "All members at the first start.", metavar="NAME=URL,...")
@@ -81,6 +80,17 @@ def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
 @_number("quota-backend-bytes", "For keys and history (default: 2 GiB).", 0, 2**40)
 @_number("max-request-bytes", "For one write (default: 1.5 MiB).", 1024, 4_000_000)
 @_number("max-txn-ops", "For one transaction (default: 128).", 1, 10_000)
+@_flag(
+    "auto-compaction-mode",
+    "Keep history by age (default), or by count.",
+    type=click.Choice(["periodic", "revision"]),
+)
+@_flag(
+    "auto-compaction-retention",
+    "Hours, a time like 30m, or revisions (default: 0, keep all).",
+    metavar="AMOUNT",
+)
+@click.option("--restore", type=_FILE, help="Found a cluster from `etcdctl snapshot save`.")
 @click.option("--record", type=_FOLDER, metavar="DIR", help="Write traces for `ionian trace`.")
 def serve(*, local: int | None, **options: Any) -> int:
     """Serve etcd's API: locks, elections, configuration.
@@ -88,7 +98,6 @@ def serve(*, local: int | None, **options: Any) -> int:
     Without options, this is one durable member on 127.0.0.1:2379. The flags are etcd's, and so are
     their variables, such as ETCD_NAME. See docs/serve.md.
     """
-    os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # it would log each failed TLS handshake
     try:
         from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
         from ionian.serve.start import flags, process  # noqa: PLC0415  # an extra

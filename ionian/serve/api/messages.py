@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from enum import IntEnum
 
-from ionian.serve.api.schema import Message, Unsigned, compiled, tag
+from ionian.serve.api.schema import Message, Unsigned, Unsigned32, compiled, tag
 
-API_VERSION = "3.4.23"
-"""The release of etcd whose answers Ionian gives. Clients choose their calls by it."""
+API_VERSION = "3.4.31"
+"""Clients choose their calls by it. From this release on, Kubernetes trusts progress notices."""
 
 
 # --- All services
@@ -292,6 +292,11 @@ class MemberAddResponse(Message):
     members: list[Member] = tag(3)
 
 
+class MemberUpdateRequest(Message):
+    ID: Unsigned = tag(1)
+    peerURLs: list[str] = tag(2)
+
+
 # --- Maintenance
 
 
@@ -338,6 +343,27 @@ class StatusResponse(Message):
 
 class MoveLeaderRequest(Message):
     targetID: Unsigned = tag(1)
+
+
+class HashResponse(Message):
+    header: ResponseHeader = tag(1)
+    hash: Unsigned32 = tag(2)
+
+
+class HashKVRequest(Message):
+    revision: int = tag(1)
+
+
+class HashKVResponse(Message):
+    header: ResponseHeader = tag(1)
+    hash: Unsigned32 = tag(2)
+    compact_revision: int = tag(3)
+
+
+class SnapshotResponse(Message):
+    header: ResponseHeader = tag(1)
+    remaining_bytes: Unsigned = tag(2)
+    blob: bytes = tag(3)
 
 
 globals().update(compiled("etcdserverpb", globals()))

@@ -21,6 +21,7 @@ else:
     _Base = object
 
 Unsigned: TypeAlias = int
+Unsigned32: TypeAlias = int
 
 _SCALARS = {
     "bool": Field.TYPE_BOOL,
@@ -28,6 +29,7 @@ _SCALARS = {
     "int": Field.TYPE_INT64,
     "str": Field.TYPE_STRING,
     "Unsigned": Field.TYPE_UINT64,
+    "Unsigned32": Field.TYPE_UINT32,
 }
 
 

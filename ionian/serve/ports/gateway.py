@@ -1,36 +1,27 @@
-"""The HTTP server: etcd's JSON gateway, `/health`, `/version` and `/metrics`."""
+"""etcd's JSON gateway, as an ASGI application."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import re
-import socket
-import ssl
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
-from contextlib import contextmanager
 from functools import partial
 from time import monotonic
 from typing import Any, TypeVar
 
-import uvicorn
 from google.protobuf import json_format
-from grpc import StatusCode
-from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 from starlette.applications import Starlette
-from starlette.requests import ClientDisconnect, Request
-from starlette.responses import JSONResponse, Response
+from starlette.requests import Request
+from starlette.responses import Response
 from starlette.routing import Route
 from starlette.types import Receive, Scope, Send
 
-import ionian
-from ionian.serve.api.errors import CallError, Error, EtcdError, invalid, unimplemented
-from ionian.serve.api.messages import API_VERSION
-from ionian.serve.ports.listening import ClientTLS
+from ionian.serve.api.errors import CallError, Code, Error, EtcdError, invalid, unimplemented
+from ionian.serve.ports import monitoring
 from ionian.serve.ports.metrics import Meter, Metrics
-from ionian.serve.ports.rpc import OVERHEAD_BYTES
+from ionian.serve.ports.room import Body, Room, client_left, until_client_leaves
 from ionian.serve.services import methods
-from ionian.serve.services.maintenance import Maintenance
 from ionian.serve.services.member import Member
 from ionian.serve.services.methods import Method, Streaming, Unary
 from ionian.serve.services.racing import race
@@ -43,45 +34,30 @@ _BASE64 = re.compile(r"[\w+/\r\n-]*={0,2}\s*", re.ASCII)
 _SHORT_BYTES = 32 << 10
 """Larger messages are converted in a thread."""
 _HTTP_STATUS = {
-    StatusCode.INVALID_ARGUMENT: 400,
-    StatusCode.OUT_OF_RANGE: 400,
-    StatusCode.PERMISSION_DENIED: 403,
-    StatusCode.NOT_FOUND: 404,
-    StatusCode.FAILED_PRECONDITION: 412,
-    StatusCode.RESOURCE_EXHAUSTED: 429,
-    StatusCode.UNIMPLEMENTED: 501,
-    StatusCode.UNAVAILABLE: 503,
+    Code.INVALID_ARGUMENT: 400,
+    Code.OUT_OF_RANGE: 400,
+    Code.PERMISSION_DENIED: 403,
+    Code.NOT_FOUND: 404,
+    Code.DEADLINE_EXCEEDED: 408,
+    Code.FAILED_PRECONDITION: 412,
+    Code.RESOURCE_EXHAUSTED: 429,
+    Code.UNIMPLEMENTED: 501,
+    Code.UNAVAILABLE: 503,
 }
 
 
-def application(member: Member, served: Sequence[Unary | Streaming], metrics: Metrics) -> Starlette:
+def application(
+    member: Member, served: Sequence[Unary | Streaming], metrics: Metrics, room: Room
+) -> Starlette:
     """The pages for monitoring, and a path for each of the given methods."""
-
-    async def health(request: Request) -> Response:
-        query = request.query_params
-        reason = await Maintenance(member).illness(
-            ignores_space="NOSPACE" in query.getlist("exclude"),
-            is_local=query.get("serializable") == "true",
-        )
-        if reason:
-            return JSONResponse({"health": "false", "reason": reason}, 503)
-        return JSONResponse({"health": "true"})
-
-    async def version(_: Request) -> Response:
-        cluster = f"{API_VERSION.rpartition('.')[0]}.0"
-        etcd = {"etcdserver": API_VERSION, "etcdcluster": cluster}
-        return JSONResponse(etcd | {"ionian": ionian.__version__})
-
-    async def show_metrics(_: Request) -> Response:
-        return Response(generate_latest(metrics.registry), media_type=CONTENT_TYPE_LATEST)
 
     async def refuse(request: Request) -> Response:
         return _refusal(unimplemented(request.url.path))
 
-    routes = [Route("/health", health), Route("/version", version), Route("/metrics", show_metrics)]
+    routes = monitoring.routes(member, metrics)
     for prefix in _PREFIXES if served else ():
         for method in served:
-            endpoint = partial(_answer, member, method, metrics.meter(method))
+            endpoint = partial(_answer, member, room, method, metrics.meter(method))
             for below in ("", "kv/") if method.path in _ALSO_BELOW_KV else ("",):
                 routes.append(Route(f"{prefix}/{below}{method.path}", endpoint, methods=["POST"]))
         routes.append(Route(f"{prefix}/{{rest:path}}", refuse, methods=["POST"]))
@@ -90,38 +66,35 @@ def application(member: Member, served: Sequence[Unary | Streaming], metrics: Me
 
 
 async def _answer(
-    member: Member, method: Unary | Streaming, meter: Meter, request: Request
+    member: Member, room: Room, method: Unary | Streaming, meter: Meter, request: Request
 ) -> Response:
     began = monotonic()
     needs_leader = request.headers.get("grpc-metadata-hasleader") == "true"
     try:
         if "origin" in request.headers:  # else any web page could write to a member on loopback
-            raise CallError(StatusCode.PERMISSION_DENIED, "ionian: browsers are not served")
-        body = await _body(request, 2 * (member.limits.request_bytes + OVERHEAD_BYTES))
-        requests = await _converted(partial(_from_json, method), body)
-        if isinstance(method, Streaming):
-            return _Stream(member, method, meter, requests, needs_leader)
-        if len(requests) > 1:
-            raise invalid(f"{method.name} takes one JSON object; got {len(requests)}")
-        encoded = await methods.call(member, method, requests[0], lambda: needs_leader)
+            raise CallError(Code.PERMISSION_DENIED, "ionian: browsers are not served")
+        with room:
+            requests = await _converted(partial(_from_json, method), await _body(room, request))
+            if isinstance(method, Streaming):
+                return _Stream(member, room, method, meter, requests, needs_leader)
+            if len(requests) > 1:
+                raise invalid(f"{method.name} takes one JSON object; got {len(requests)}")
+            encoded = await methods.call(member, method, requests[0], needs_leader)
     except CallError as error:
         meter.count(error.code)
         return _refusal(error)
-    meter.count(StatusCode.OK, monotonic() - began)
+    meter.count(Code.OK, monotonic() - began)
     text = await _converted(partial(_to_json, method), encoded)
     return Response(text, media_type="application/json")
 
 
-async def _body(request: Request, limit: int) -> bytes:
-    body = bytearray()
-    try:
-        async for chunk in request.stream():
-            body += chunk
-            if len(body) > limit:
-                raise EtcdError(Error.TOO_LARGE)
-    except ClientDisconnect:
-        raise CallError(StatusCode.CANCELLED, "the client has left") from None
-    return bytes(body)
+async def _body(room: Room, request: Request) -> bytes:
+    limit = 2 * room.largest_message  # JSON is longer than protobuf
+    body = Body(room, request.receive)
+    await body.fill(limit + 1)
+    if len(body.data) > limit:
+        raise EtcdError(Error.TOO_LARGE)
+    return bytes(body.data)
 
 
 async def _converted(convert: Callable[[bytes], T], data: bytes) -> T:
@@ -176,7 +149,7 @@ def _dumped(value: dict[str, Any]) -> bytes:
 
 
 def _refusal(error: CallError) -> Response:
-    fields = {"error": error.text, "message": error.text, "code": error.code.value[0]}
+    fields = {"error": error.text, "message": error.text, "code": error.code.value}
     return Response(_dumped(fields), _HTTP_STATUS.get(error.code, 500), None, "application/json")
 
 
@@ -186,12 +159,14 @@ class _Stream(Response):
     def __init__(
         self,
         member: Member,
+        room: Room,
         method: Streaming,
         meter: Meter,
         requests: list[bytes],
         needs_leader: bool,
     ) -> None:
         self._serve = partial(methods.stream, member, method, needs_leader=needs_leader)
+        self._room = room
         self._method = method
         self._meter = meter
         self._requests = requests
@@ -209,52 +184,23 @@ class _Stream(Response):
 
         async def write_result(encoded: bytes) -> None:
             result = await _converted(partial(_to_json, self._method), encoded)
-            await write(b'{"result":%b}\n' % result)
-
-        async def until_client_leaves() -> None:
-            while (await receive())["type"] != "http.disconnect":
-                pass
+            try:
+                await write(b'{"result":%b}\n' % result)
+            except OSError:
+                raise client_left() from None
 
         try:
-            await race(self._serve(self._each_request(), write_result), until_client_leaves())
-            self._meter.count(StatusCode.OK)
+            with self._room:
+                serving = self._serve(self._each_request(), write_result)
+                await race(serving, until_client_leaves(receive))
+            self._meter.count(Code.OK)
         except CallError as error:
             self._meter.count(error.code)
             status = _HTTP_STATUS.get(error.code, 500)
-            fields = {"grpc_code": error.code.value[0], "http_code": status, "message": error.text}
+            fields = {"grpc_code": error.code.value, "http_code": status, "message": error.text}
             await write(_dumped({"error": fields}) + b"\n", status)
         await write(b"")
 
     async def _each_request(self) -> AsyncIterator[bytes]:
         for request in self._requests:
             yield request
-
-
-class HttpServer(uvicorn.Server):
-    """Uvicorn within a program that handles the signals itself."""
-
-    def __init__(self, served: Starlette, listening: socket.socket, tls: ClientTLS | None) -> None:
-        self.socket = listening
-        config = uvicorn.Config(
-            served,
-            lifespan="off",
-            ws="none",
-            log_config=None,
-            access_log=False,
-            server_header=False,
-            proxy_headers=False,
-            timeout_keep_alive=600,  # clients keep their connections between calls
-            timeout_graceful_shutdown=1,
-        )
-        if tls is not None:
-            config.ssl_certfile = tls.certificate
-            config.ssl_keyfile = tls.key
-            if tls.authority is not None:
-                config.ssl_ca_certs = str(tls.authority)
-                config.ssl_cert_reqs = ssl.CERT_REQUIRED
-        super().__init__(config)
-
-    @contextmanager
-    def capture_signals(self) -> Iterator[None]:
-        """Leave them alone."""
-        yield

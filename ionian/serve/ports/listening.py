@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import socket
 from dataclasses import dataclass
 from pathlib import Path
@@ -22,11 +23,24 @@ class ClientTLS:
     authority: Path | None
 
 
-def bound(url: Url) -> socket.socket:
-    """A socket that listens at a URL."""
+def bound(url: Url, patience: float) -> socket.socket:
+    """A socket that listens at a URL. It drops a client that is dead for `patience` seconds."""
     try:
         family = socket.AF_INET6 if ":" in url.host else socket.AF_INET
-        return socket.create_server((url.host, url.port), family=family, backlog=1024)
+        listening = socket.create_server((url.host, url.port), family=family, backlog=1024)
     except OSError as error:
         reason = str(error.strerror).partition(" (while")[0]
         raise StartError(f"cannot listen at {url}: {reason}; choose another URL") from None
+    # A watcher whose machine has vanished would stay for ever. Connections inherit these options.
+    listening.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    pause = math.ceil(patience / 4)
+    options = {
+        "TCP_KEEPIDLE": pause,
+        "TCP_KEEPINTVL": pause,
+        "TCP_KEEPCNT": 3,
+        "TCP_USER_TIMEOUT": int(1000 * patience),
+    }
+    for name, value in options.items():
+        if hasattr(socket, name):  # only Linux has all
+            listening.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
+    return listening

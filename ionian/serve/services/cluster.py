@@ -11,11 +11,9 @@ import secrets
 import time
 from functools import partial
 
-from grpc import StatusCode
-
 from ionian import ReplicaError, Stopped
 from ionian.serve.api import messages as pb
-from ionian.serve.api.errors import CallError, Error, EtcdError, invalid, unimplemented
+from ionian.serve.api.errors import CallError, Code, Error, EtcdError, invalid, unimplemented
 from ionian.serve.services.member import Member, logger
 from ionian.serve.services.urls import Url
 from ionian.serve.store import commands
@@ -26,7 +24,7 @@ _NO_REVISION = pb.ResponseHeader()
 
 
 class ClusterService:
-    """The calls for members. For the JSON gateway, the client URLs are those of the gateways."""
+    """The calls for members. At a port for JSON alone, the client URLs are those of such ports."""
 
     def __init__(self, member: Member, has_peer_tls: bool, *, for_gateway: bool = False) -> None:
         self._member = member
@@ -41,7 +39,7 @@ class ClusterService:
 
     async def add(self, request: pb.MemberAddRequest) -> bytes:
         """MemberAdd."""
-        url = self._peer_url(request)
+        url = self._peer_url(request.peerURLs)
         members = await self._replica.read(self._members)
         if any(str(url) in member.peerURLs for member in members):
             raise EtcdError(Error.PEER_URL_EXISTS)
@@ -59,16 +57,32 @@ class ClusterService:
         response = pb.MemberAddResponse(header=_NO_REVISION, member=added, members=members)
         return response.SerializeToString()
 
-    def _peer_url(self, request: pb.MemberAddRequest) -> Url:
+    async def update(self, request: pb.MemberUpdateRequest) -> bytes:
+        """MemberUpdate. It needs no majority, since the move may be what the cluster lacks."""
+        url = self._peer_url(request.peerURLs)
+        has_leader = self._member.leader is not None
+        members = await self._replica.read(self._members, stale=not has_leader)
+        others = [member for member in members if member.ID != request.ID]
+        if len(others) == len(members):
+            raise EtcdError(Error.MEMBER_NOT_FOUND)
+        if any(str(url) in member.peerURLs for member in others):
+            raise EtcdError(Error.PEER_URL_EXISTS)
         try:
-            url, *others = map(Url.parse, request.peerURLs)
+            await self._replica.move_member(request.ID, url.address)
+        except ValueError as error:
+            raise invalid(str(error).partition(";")[0]) from None
+        return await self.list_members(pb.MemberListRequest())
+
+    def _peer_url(self, urls: list[str]) -> Url:
+        try:
+            url, *others = map(Url.parse, urls)
         except ValueError:
             raise EtcdError(Error.BAD_URLS) from None
         if others:
             raise unimplemented("a second peer URL")
         if self._replica.status().members.get(self._member.id) == "":
             problem = "this member has no peer URL; start it with --listen-peer-urls"
-            raise CallError(StatusCode.FAILED_PRECONDITION, f"ionian: {problem}")
+            raise CallError(Code.FAILED_PRECONDITION, f"ionian: {problem}")
         if url.is_secure != self._has_peer_tls:
             raise invalid(f"all peers use {'https' if self._has_peer_tls else 'http'}; got {url}")
         return url

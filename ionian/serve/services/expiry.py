@@ -7,13 +7,14 @@ So a lease may end late, but never early. A new leader sees all renewals anew.
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 from itertools import islice
 from time import monotonic, time
 from typing import NamedTuple
 
 from sortedcontainers import SortedList
 
-from ionian import LongWork
+from ionian import LongWork, NotApplied
 from ionian.serve.services.member import Member
 from ionian.serve.store import commands
 from ionian.serve.store.store import Store, paced
@@ -65,18 +66,28 @@ class _Timers:
 
 
 async def end_leases(member: Member) -> None:
-    """Time the leases in each term that this member leads. This ends with the replica."""
+    """Time the leases in each term that this member leads. This never ends."""
     while True:
         if member.leader == member.id:
-            await _lead(member, member.term)
+            with suppress(NotApplied):
+                await _lead(member, member.term)
         await asyncio.sleep(_GLANCE)
 
 
 async def _lead(member: Member, term: int) -> None:
-    await member.insist(commands.Lead(term, time()))
+    def stored_term(store: Store) -> int:
+        return store.leases.term
+
+    # A restored cluster begins at term 1 again, but its store heeds only terms that grow.
+    number = max(term, await member.replica.read(stored_term) + 1)
+    if member.replica.status().term != term:
+        return
+    await member.insist(commands.Lead(number, time()))
     timers = _Timers()
     while (member.leader, member.term) == (member.id, term):
         due = await member.look(timers.due)
-        ends = [member.submit(commands.Expire(timer.lease, timer.renewal, term)) for timer in due]
+        if due and await member.look(stored_term) != number:
+            return
+        ends = [member.submit(commands.Expire(timer.lease, timer.renewal, number)) for timer in due]
         await asyncio.gather(*ends, return_exceptions=True)  # what has failed is due again
         await asyncio.sleep(_GLANCE)

@@ -19,7 +19,7 @@ class KV:
     async def range(self, request: pb.RangeRequest) -> bytes:
         """Range."""
         checks.check_range(request)
-        read = self._member.read
+        read = self._member.replica.read
         return await read(lambda store: store.range(request), stale=request.serializable)
 
     async def put(self, request: pb.PutRequest) -> bytes:
@@ -43,7 +43,7 @@ class KV:
             # With comparisons alone, no range says that a stale answer will do.
             flags = [operation.request_range.serializable for operation in operations]
             stale = bool(flags) and all(flags)
-            return await member.read(lambda store: store.read_txn(request), stale=stale)
+            return await member.replica.read(lambda store: store.read_txn(request), stale=stale)
         encoded = self._encoded(request)
         if checks.has_put(request):
             await member.check_space(len(encoded))

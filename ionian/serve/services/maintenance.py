@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
-from ionian import ReplicaError
+import asyncio
+
+from ionian import LongWork, ReplicaError
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import check_enum
 from ionian.serve.api.errors import Error, EtcdError, unimplemented
 from ionian.serve.services.member import Member
-from ionian.serve.store import commands
+from ionian.serve.store import commands, ranges
+from ionian.serve.store.keyspace import SavedKeyspace, checksum
 from ionian.serve.store.store import Store
+
+_DEFRAGMENT_SECONDS = 600
 
 
 class Maintenance:
-    """Status, leadership, and the alarm of the quota."""
+    """Status, leadership, hashes, disk space, and the alarm of the quota."""
 
     def __init__(self, member: Member) -> None:
         self._member = member
+        self._hashing = asyncio.Lock()
 
     async def status(self, _: pb.Empty) -> bytes:
         """Status. It asks nobody."""
@@ -64,6 +70,39 @@ class Maintenance:
             raise unimplemented(f"the alarm {pb.AlarmType(request.alarm).name}")
         is_active = request.action == pb.AlarmAction.ACTIVATE
         return await self._member.submit(commands.SetAlarm(request.memberID, is_active))
+
+    async def defragment(self, _: pb.Empty) -> bytes:
+        """Defragment. A snapshot frees the disk of what was compacted. etcd sends no header."""
+        replica = self._member.replica
+        await replica.read(lambda _: None)  # without a majority, fail after the usual time
+        await replica.snapshot(timeout=_DEFRAGMENT_SECONDS)
+        return b""
+
+    async def hash(self, _: pb.Empty) -> bytes:
+        """Hash."""
+        found = await self._hash(0)
+        return pb.HashResponse(header=found.header, hash=found.hash).SerializeToString()
+
+    async def hash_kv(self, request: pb.HashKVRequest) -> bytes:
+        """HashKV. Members have equal hashes at a revision, if their last compaction is the same."""
+        return (await self._hash(request.revision)).SerializeToString()
+
+    async def _hash(self, revision: int) -> pb.HashKVResponse:
+        response = pb.HashKVResponse()
+
+        def copy(store: Store) -> LongWork[SavedKeyspace]:
+            keyspace = store.keyspace
+            if revision > 0:
+                ranges.check_revision(keyspace, revision)
+            response.header.revision = keyspace.revision
+            response.compact_revision = keyspace.compacted
+            return LongWork(keyspace.snapshot)
+
+        async with self._hashing:  # writes go on beside a copy, but each copy takes memory
+            saved: SavedKeyspace = await self._member.look(copy)
+            last = revision if revision > 0 else response.header.revision
+            response.hash = await asyncio.to_thread(checksum, saved, last)
+        return response
 
     async def illness(self, *, ignores_space: bool, is_local: bool) -> str:
         """Why this member cannot serve; empty if it can. Unless `is_local`, a majority answers."""

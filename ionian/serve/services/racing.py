@@ -1,9 +1,13 @@
-"""Tasks that end together."""
+"""Tasks that end together, and tasks that take turns."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Coroutine
+from time import monotonic
+
+_TURN = 0.005
+"""Seconds after which the event loop gets its turn."""
 
 
 async def race(*works: Coroutine[object, None, object]) -> None:
@@ -23,3 +27,16 @@ async def race(*works: Coroutine[object, None, object]) -> None:
 async def forever() -> None:
     """Leave the end of a race to the others."""
     await asyncio.Event().wait()
+
+
+class Turn:
+    """Lets long work in the event loop pause, so that heartbeats and other calls go on."""
+
+    def __init__(self) -> None:
+        self._end = monotonic() + _TURN
+
+    async def share(self) -> None:
+        """Pause if the work has gone on for a while."""
+        if monotonic() > self._end:
+            await asyncio.sleep(0)
+            self._end = monotonic() + _TURN

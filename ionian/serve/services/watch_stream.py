@@ -1,7 +1,11 @@
 """The service Watch: the watchers of one stream.
 
 A watcher from an old revision reads the history at the pace of its client. Once it is up to date,
-events are queued for it; if the client leaves them there, it is cancelled. It never has a gap.
+events are queued for it. If the client leaves too many there, the watcher goes back to reading the
+history. So it never has a gap, and only a compaction cancels it.
+
+A progress notice promises that all events up to its revision were sent. Kubernetes answers lists
+from its cache on that promise, and clients resume after that revision when they reconnect.
 """
 
 from __future__ import annotations
@@ -11,34 +15,34 @@ from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
-from time import monotonic
 
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import check_enum
 from ionian.serve.api.errors import invalid
-from ionian.serve.services.events import Events
+from ionian.serve.services.events import Events, News
 from ionian.serve.services.member import Member
-from ionian.serve.services.racing import forever, race
-from ionian.serve.services.watchers import News, Watcher, Watchers
-from ionian.serve.store.keyspace import NO_END, covers
+from ionian.serve.services.racing import Turn, forever, race
+from ionian.serve.services.spans import Span
+from ionian.serve.services.watchers import AT_ONCE, Group, Watcher, Watchers
+from ionian.serve.store.keyspace import NO_END
 from ionian.serve.store.store import Store
 
-SLOW_BYTES = 16 << 20
-SLOW_SECONDS = 1.0
-"""A stream is slow if more than `SLOW_BYTES` wait, and the first of them for longer than this."""
+_LAG_BYTES = 16 << 20
+"""While more than this waits, a watcher with a new event goes back to reading the history."""
 _ROOM_BYTES = 1 << 20
 """History and further requests are read only while less than this waits."""
 _RESPONSE_COST = 256
-_HISTORY_AT_ONCE = 1000
-_SHORT_BYTES = 128 << 10
+_SHORT_BYTES = 256 << 10
 """Larger batches of events are encoded in a thread."""
 _NO_WATCHER = -1
 
 
-@dataclass
-class _Queued:
-    content: Events | pb.WatchResponse
-    since: float
+@dataclass(frozen=True)
+class _Step:
+    """A part of the history, and its readers. A watcher that comes later may need more."""
+
+    news: News
+    watchers: list[Watcher]
 
 
 class WatchStream:
@@ -49,13 +53,13 @@ class WatchStream:
         self._watchers = watchers
         self._by_id: dict[int, Watcher] = {}
         self._next_id = 0
-        self._behind: deque[Watcher] = deque()
-        """The watchers that still read the history."""
+        self._behind = Group()
+        """The watchers that read the history."""
         self._has_behind = asyncio.Event()
         self._wants_progress = False
-        self._queue: deque[_Queued] = deque()
-        self._open: dict[Watcher, Events] = {}
-        """The queued batches to which more events can be added."""
+        self._queue: deque[Events | pb.WatchResponse] = deque()
+        self._open: dict[int, Events] = {}
+        """By watcher: the queued batches to which more events can be added."""
         self._queued_bytes = 0
         self._has_queued = asyncio.Event()
         self._has_room = asyncio.Event()
@@ -65,11 +69,13 @@ class WatchStream:
         self, requests: AsyncIterator[pb.WatchRequest], send: Callable[[bytes], Awaitable[None]]
     ) -> None:
         """Serve until the call is cancelled."""
+        self._watchers.lagging.add(self._behind)
         try:
             await race(self._take(requests), self._send(send), self._catch_up(), self._notify())
         finally:
+            self._watchers.lagging.remove(self._behind)
             for watcher in self._by_id.values():
-                self._watchers.remove(watcher)
+                self._watchers.discard(watcher)
 
     # --- Requests
 
@@ -95,7 +101,7 @@ class WatchStream:
         response = pb.WatchResponse(header=store.header(), created=True)
         start = request.start_revision or store.keyspace.revision + 1
         watcher = Watcher(request.watch_id, request, self, start)
-        if watcher.end not in (b"", NO_END) and watcher.end <= watcher.key:
+        if watcher.span.end not in (b"", NO_END) and watcher.span.end <= watcher.span.start:
             response.cancel_reason = "mvcc: watcher range is empty"
         elif watcher.id and watcher.id in self._by_id:
             response.cancel_reason = "mvcc: duplicate watch ID provided on the WatchStream"
@@ -113,10 +119,14 @@ class WatchStream:
         if start > store.keyspace.revision:
             self._watchers.add(watcher)
         else:
-            self._behind.append(watcher)
-            self._has_behind.set()
+            self._fall_behind(watcher)
 
-    # --- History and progress
+    # --- History
+
+    def _fall_behind(self, watcher: Watcher) -> None:
+        self._watchers.discard(watcher)
+        self._behind.add(watcher)
+        self._has_behind.set()
 
     async def _catch_up(self) -> None:
         while True:
@@ -124,43 +134,70 @@ class WatchStream:
             self._has_behind.clear()
             while self._behind:
                 await self._has_room.wait()
-                watcher = self._behind.popleft()
-                if news := await self._member.look(partial(self._next_history, watcher)):
-                    positions = await asyncio.to_thread(_matching, watcher, news)
-                    self._deliver_history(watcher, news, positions)
-                    self._behind.append(watcher)
-            await self._watchers.settle()
-            if self._wants_progress and not self._behind:  # all up to this revision is queued
-                self._wants_progress = False
-                self._push_progress(_NO_WATCHER)
+                await self._read_history()
+            if self._wants_progress:
+                await self._answer_progress()
 
-    def _next_history(self, watcher: Watcher, store: Store) -> News | None:
-        """Some whole revisions. None if the watcher has ended, or is up to date from now on."""
+    async def _read_history(self) -> None:
+        """One step for all watchers that are behind. The earliest of them decides where it is."""
+        step = await self._member.look(self._next_step)
+        if step is None:
+            return
+        matches = await self._behind.match(step.news.changes, Turn())
+        self._take_step(step, matches)
+
+    def _next_step(self, store: Store) -> _Step | None:
+        """Some whole revisions. None if no watcher is behind any more."""
         keyspace = store.keyspace
         history = keyspace.history
-        if not watcher.is_active:
+        self._behind.end_compacted(keyspace.compacted)
+        watchers = self._behind.listed()
+        if not watchers:
             return None
-        if watcher.start < keyspace.compacted:
-            self.end_compacted(watcher, keyspace.compacted)
-            return None
-        first = history.position(watcher.start)
-        if first == len(history):
-            watcher.start = keyspace.revision + 1
+        first = history.position(min(watcher.start for watcher in watchers))
+        is_last = len(history) - first <= AT_ONCE
+        revision = keyspace.revision if is_last else history.revisions[first + AT_ONCE - 1]
+        changes = history[first : history.position(revision + 1)]
+        step = _Step(News(changes, revision, keyspace.compacted), watchers)
+        if not is_last:
+            return step
+        # Within this query, no write can slip between the history and the present.
+        self._take_step(step, self._behind.match_at_once(changes))
+        for watcher in watchers:
+            self._behind.discard(watcher)
             self._watchers.add(watcher)
-            return None
-        last = history.revisions[min(first + _HISTORY_AT_ONCE, len(history)) - 1]
-        news = News(history[first : history.position(last + 1)], last, keyspace.compacted)
-        if last == keyspace.revision and len(news.changes) <= _HISTORY_AT_ONCE:
-            # Within this query, no write can slip between the history and the present.
-            self._deliver_history(watcher, news, _matching(watcher, news))
-            self._watchers.add(watcher)
-            return None
-        return news
+        return None
 
-    def _deliver_history(self, watcher: Watcher, news: News, positions: list[int]) -> None:
-        watcher.start = news.revision + 1
-        if positions and watcher.is_active:
-            self._push_events(watcher, news, positions)
+    def _take_step(self, step: _Step, matches: dict[Span, list[int]]) -> None:
+        news = step.news
+        for watcher in step.watchers:
+            if watcher.start > news.revision or watcher not in self._behind:
+                continue
+            positions = matches.get(watcher.span)
+            if positions and (wanted := watcher.wanted(news.changes, positions)):
+                self._push_events(watcher, news, wanted)
+            watcher.start = news.revision + 1
+
+    # --- Progress
+
+    async def _answer_progress(self) -> None:
+        """One notice speaks for all watchers of the stream, so it waits for those that lag."""
+        self._wants_progress = False
+        await self._watchers.settle()
+        watchers = [watcher for watcher in self._by_id.values() if watcher in self._watchers]
+        revision = self._watchers.dispatched
+        if any(watcher.request.start_revision > revision for watcher in watchers):
+            return  # that revision may never come; the client asks again
+        if not self._behind and all(map(self._may_hear_progress, watchers)):
+            self._push_progress(_NO_WATCHER)
+        else:  # one has fallen behind meanwhile, or was created
+            self._wants_progress = True
+            self._has_behind.set()
+
+    def _may_hear_progress(self, watcher: Watcher) -> bool:
+        """Whether its events are queued exactly up to `dispatched`, and it has started by then."""
+        earliest = max(watcher.request.start_revision, watcher.start - 1)
+        return watcher in self._watchers and earliest <= self._watchers.dispatched
 
     async def _notify(self) -> None:
         while True:
@@ -169,7 +206,7 @@ class WatchStream:
             await self._watchers.settle()
             for watcher in self._by_id.values():
                 is_due = watcher.request.progress_notify and watcher.is_idle
-                if is_due and self._watchers.has(watcher):
+                if is_due and self._may_hear_progress(watcher):
                     self._push_progress(watcher.id)
                 watcher.is_idle = True
 
@@ -181,12 +218,10 @@ class WatchStream:
     # --- The queue
 
     def deliver(self, watcher: Watcher, news: News, positions: list[int]) -> None:
-        """Queue new events, or cancel the watcher if the client is slow."""
-        is_full = self._queued_bytes > SLOW_BYTES
-        if is_full and monotonic() - self._queue[0].since > SLOW_SECONDS:
-            missed = news.changes.revisions[positions[0]]
-            reason = f"ionian: the watcher is too slow; watch again from revision {missed}"
-            self._end(watcher, pb.WatchResponse(cancel_reason=reason))
+        """Queue new events, or leave them in the history if too many wait."""
+        if self._queued_bytes > _LAG_BYTES:
+            watcher.start = news.changes.revisions[positions[0]]
+            self._fall_behind(watcher)
         else:
             self._push_events(watcher, news, positions)
 
@@ -195,7 +230,9 @@ class WatchStream:
         self._end(watcher, pb.WatchResponse(compact_revision=compacted))
 
     def _end(self, watcher: Watcher, response: pb.WatchResponse) -> None:
-        self._watchers.remove(watcher)
+        self._watchers.discard(watcher)
+        self._behind.discard(watcher)
+        self._open.pop(watcher.id, None)
         response.header.revision = 0 if response.compact_revision else self._member.summary.revision
         response.watch_id = watcher.id
         response.canceled = True
@@ -203,13 +240,13 @@ class WatchStream:
 
     def _push_events(self, watcher: Watcher, news: News, positions: list[int]) -> None:
         watcher.is_idle = False
-        if watcher not in self._open:
-            self._open[watcher] = Events(watcher)
-            self._push(self._open[watcher])
-        self._count(self._open[watcher].add(news, positions))
+        if watcher.id not in self._open:
+            self._open[watcher.id] = Events(watcher.id, watcher.request)
+            self._push(self._open[watcher.id])
+        self._count(self._open[watcher.id].add(news, positions))
 
     def _push(self, content: Events | pb.WatchResponse) -> None:
-        self._queue.append(_Queued(content, monotonic()))
+        self._queue.append(content)
         self._count(_RESPONSE_COST)
         self._has_queued.set()
 
@@ -223,33 +260,25 @@ class WatchStream:
     async def _send(self, send: Callable[[bytes], Awaitable[None]]) -> None:
         while True:
             await self._has_queued.wait()
+            turn = Turn()
             while self._queue:
-                content = self._queue[0].content
+                content = self._queue.popleft()
                 if isinstance(content, Events):
-                    if self._open.get(content.watcher) is content:
-                        del self._open[content.watcher]
+                    if self._open.get(content.watch_id) is content:
+                        del self._open[content.watch_id]
                     await self._send_events(content, send)
                     self._count(-content.size)
                 else:
                     await send(content.SerializeToString())
                 self._count(-_RESPONSE_COST)
-                self._queue.popleft()
+                await turn.share()
             self._has_queued.clear()
 
     async def _send_events(self, events: Events, send: Callable[[bytes], Awaitable[None]]) -> None:
-        responses = events.responses(self._member.limits.request_bytes)
+        responses = events.responses(self._watchers.encoder, self._member.limits.request_bytes)
         if events.size > _SHORT_BYTES:
             while response := await asyncio.to_thread(lambda: next(responses, b"")):
                 await send(response)
         else:
             for response in responses:
                 await send(response)
-
-
-def _matching(watcher: Watcher, news: News) -> list[int]:
-    changes = news.changes
-    return [
-        position
-        for position, key in enumerate(changes.keys)
-        if covers(watcher.key, watcher.end, key) and watcher.wants(changes, position)
-    ]

@@ -8,26 +8,20 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict, deque
-from collections.abc import Iterator
 from dataclasses import dataclass
-from time import monotonic
 from typing import Protocol
 
 from ionian.serve.api import messages as pb
-from ionian.serve.store.keyspace import Changes, covers
+from ionian.serve.services.events import Encoder, News
+from ionian.serve.services.racing import Turn
+from ionian.serve.services.spans import Span, Spans
+from ionian.serve.store.keyspace import Changes, Keyspace
 from ionian.serve.store.store import Store
 
-_TURN = 0.005
-"""Seconds after which the event loop gets its turn."""
-
-
-@dataclass(frozen=True)
-class News:
-    """All changes up to a revision since some earlier one, as far as they were not compacted."""
-
-    changes: Changes
-    revision: int
-    compacted: int
+AT_ONCE = 1000
+"""About so many changes are matched together. A revision is never split."""
+_FEW = 128
+"""So many changes are matched without a look at the clock."""
 
 
 class Receiver(Protocol):
@@ -48,69 +42,129 @@ class Watcher:
     request: pb.WatchCreateRequest
     receiver: Receiver
     start: int
-    """The first revision that it wants, and has not got from the history."""
-    is_active: bool = True
+    """It wants no event before this revision, or has got those."""
     is_idle: bool = True
     """Whether it has had no event since the last round of progress notifications."""
 
     def __post_init__(self) -> None:
-        self.key = self.request.key or b"\0"
-        self.end = self.request.range_end
+        self.span = Span(self.request.key or b"\0", self.request.range_end)
         self._wants_puts = pb.Filter.NOPUT not in self.request.filters
         self._wants_deletions = pb.Filter.NODELETE not in self.request.filters
 
-    def wants(self, changes: Changes, position: int) -> bool:
-        """Whether a change within its range is an event for it."""
+    def wanted(self, changes: Changes, positions: list[int]) -> list[int]:
+        """Which of some changes within its range are events for it."""
+        wants_all = self._wants_puts and self._wants_deletions
+        if wants_all and changes.revisions[positions[0]] >= self.start:
+            return positions
+        return [position for position in positions if self._wants(changes, position)]
+
+    def _wants(self, changes: Changes, position: int) -> bool:
         is_wanted = self._wants_puts if changes.records[position] else self._wants_deletions
         return is_wanted and changes.revisions[position] >= self.start
 
 
-class Watchers:
-    """The watchers of a member that have all events up to `dispatched`."""
+class Group:
+    """Watchers that get the same changes. Those of one range share the work of matching."""
 
     def __init__(self) -> None:
-        self.dispatched = 1
-        self._noticed = 1
-        self._by_key: dict[tuple[bytes, bytes], set[Watcher]] = {}
-        self._by_range: dict[tuple[bytes, bytes], set[Watcher]] = {}
-        self._backlog: deque[News] = deque()
-        self._has_backlog = asyncio.Event()
+        self._spans = Spans()
+        self._by_span: dict[Span, dict[Watcher, None]] = {}
 
     def __len__(self) -> int:
-        return sum(map(len, (*self._by_key.values(), *self._by_range.values())))
+        return sum(map(len, self._by_span.values()))
+
+    def __bool__(self) -> bool:
+        return bool(self._by_span)
+
+    def __contains__(self, watcher: Watcher) -> bool:
+        return watcher in self._by_span.get(watcher.span, ())
+
+    def listed(self) -> list[Watcher]:
+        """The watchers that it has now."""
+        return [watcher for watchers in self._by_span.values() for watcher in watchers]
 
     def add(self, watcher: Watcher) -> None:
-        """Call this within a query, for a watcher that starts after the store's revision."""
-        self._groups(watcher).setdefault((watcher.key, watcher.end), set()).add(watcher)
+        """Add a watcher."""
+        if watcher.span not in self._by_span:
+            self._spans.add(watcher.span)
+        self._by_span.setdefault(watcher.span, {})[watcher] = None
 
-    def remove(self, watcher: Watcher) -> None:
-        """No further event reaches it."""
-        watcher.is_active = False
-        if self.has(watcher):
-            groups = self._groups(watcher)
-            groups[watcher.key, watcher.end].remove(watcher)
-            if not groups[watcher.key, watcher.end]:
-                del groups[watcher.key, watcher.end]
+    def discard(self, watcher: Watcher) -> None:
+        """Remove a watcher, if it is here."""
+        if watcher in self:
+            del self._by_span[watcher.span][watcher]
+            if not self._by_span[watcher.span]:
+                del self._by_span[watcher.span]
+                self._spans.remove(watcher.span)
 
-    def has(self, watcher: Watcher) -> bool:
-        """Whether a watcher is up to date, and has not ended."""
-        return watcher in self._groups(watcher).get((watcher.key, watcher.end), ())
+    def end_compacted(self, compacted: int) -> None:
+        """Cancel the watchers that start before a compaction."""
+        for watcher in self.listed():
+            if watcher.start < compacted:
+                watcher.receiver.end_compacted(watcher, compacted)
 
-    def _groups(self, watcher: Watcher) -> dict[tuple[bytes, bytes], set[Watcher]]:
-        return self._by_range if watcher.end else self._by_key
+    async def match(self, changes: Changes, turn: Turn) -> dict[Span, list[int]]:
+        """The positions of the changes, by range. They are incomplete for one added meanwhile."""
+        found: dict[Span, list[int]] = defaultdict(list)
+        for first in range(0, len(changes), _FEW):
+            self._match(changes.keys[first : first + _FEW], first, found)
+            await turn.share()
+        return found
+
+    def match_at_once(self, changes: Changes) -> dict[Span, list[int]]:
+        """The same without a pause."""
+        found: dict[Span, list[int]] = defaultdict(list)
+        self._match(changes.keys, 0, found)
+        return found
+
+    def _match(self, keys: list[bytes], first: int, found: dict[Span, list[int]]) -> None:
+        for position, key in enumerate(keys, first):
+            for span in self._spans.holding(key):
+                found[span].append(position)
+
+
+class Watchers(Group):
+    """The watchers of a member that have all events up to `dispatched`.
+
+    Add one only within a query, and only if it starts after the store's revision.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.dispatched = 1
+        self.encoder = Encoder()
+        self.lagging: set[Group] = set()
+        """For the metrics: the other watchers of each stream."""
+        self._noticed = 1
+        self._backlog: deque[News] = deque()
+        self._has_backlog = asyncio.Event()
 
     def notice(self, store: Store) -> None:
         """Take the changes since the last call."""
         keyspace = store.keyspace
-        if keyspace.revision == self._noticed:
-            return
-        if self._by_key or self._by_range or self._has_backlog.is_set():
-            changes = keyspace.history[keyspace.history.position(self._noticed + 1) :]
-            self._backlog.append(News(changes, keyspace.revision, keyspace.compacted))
-            self._has_backlog.set()
-        else:
-            self.dispatched = keyspace.revision
+        start = self._noticed + 1
         self._noticed = keyspace.revision
+        if keyspace.revision < start:
+            return
+        if not (self._has_backlog.is_set() or (self._by_span and self._concerns(keyspace, start))):
+            self.dispatched = keyspace.revision
+            return
+        changes = keyspace.history[keyspace.history.position(start) :]
+        last = self._backlog[-1] if self._backlog else None
+        if last and last.compacted == keyspace.compacted and len(last.changes) < AT_ONCE:
+            last.changes.extend(changes)  # so the work for each watcher is done once for many
+            last.revision = keyspace.revision
+        else:
+            self._backlog.append(News(changes, keyspace.revision, keyspace.compacted))
+        self._has_backlog.set()
+
+    def _concerns(self, keyspace: Keyspace, start: int) -> bool:
+        """Whether the changes from a revision on may concern a watcher."""
+        keys = keyspace.history.keys
+        first = keyspace.history.position(start)
+        if keyspace.compacted > start or len(keys) - first > _FEW:
+            return True
+        return any(map(self._spans.holding, keys[first:]))
 
     async def settle(self) -> None:
         """Wait until all changes up to now are dispatched."""
@@ -122,32 +176,18 @@ class Watchers:
         """Work through the backlog, for ever."""
         while True:
             await self._has_backlog.wait()
-            end = monotonic() + _TURN
+            turn = Turn()
             while self._backlog:
-                for _ in self._dispatch(self._backlog.popleft()):
-                    if monotonic() > end:
-                        await asyncio.sleep(0)
-                        end = monotonic() + _TURN
+                await self._dispatch(self._backlog.popleft(), turn)
             self._has_backlog.clear()
 
-    def _dispatch(self, news: News) -> Iterator[None]:
-        if news.compacted > self.dispatched + 1:  # a snapshot has skipped them
-            groups = (*self._by_key.values(), *self._by_range.values())
-            for watcher in [w for group in groups for w in group if w.start < news.compacted]:
-                watcher.receiver.end_compacted(watcher, news.compacted)
-        events: dict[Watcher, list[int]] = defaultdict(list)
-        for position, key in enumerate(news.changes.keys):
-            for watcher in self._interested_in(key):
-                if watcher.wants(news.changes, position):
-                    events[watcher].append(position)
-            yield
-        for watcher, positions in events.items():
-            if watcher.is_active:
-                watcher.receiver.deliver(watcher, news, positions)
+    async def _dispatch(self, news: News, turn: Turn) -> None:
+        if news.compacted > self.dispatched + 1:  # a snapshot has skipped some changes
+            self.end_compacted(news.compacted)
+        matches = await self.match(news.changes, turn)
+        # No pause from here on: a progress notice would name less than an event before it.
+        for span, positions in matches.items():
+            for watcher in list(self._by_span.get(span, ())):
+                if wanted := watcher.wanted(news.changes, positions):
+                    watcher.receiver.deliver(watcher, news, wanted)
         self.dispatched = news.revision
-
-    def _interested_in(self, key: bytes) -> Iterator[Watcher]:
-        yield from self._by_key.get((key, b""), ())
-        for (start, end), group in self._by_range.items():
-            if covers(start, end, key):
-                yield from group

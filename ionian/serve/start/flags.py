@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import ssl
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -9,11 +10,14 @@ from pathlib import Path
 from ionian import TLS
 from ionian.serve.ports.listening import ClientTLS, StartError
 from ionian.serve.services.member import Limits
+from ionian.serve.services.retention import ByAge, ByCount
 from ionian.serve.services.urls import Url
 
 CLIENT_URL = Url(is_secure=False, host="127.0.0.1", port=2379)
 _HTTP_URL = replace(CLIENT_URL, port=2381)
 ANY_HOST = ("0.0.0.0", "::")
+_SECONDS = {"h": 3600, "ms": 0.001, "m": 60, "s": 1}
+_DURATION = rf"([0-9]{{1,12}}(?:\.[0-9]+)?)({'|'.join(_SECONDS)})"
 
 
 @dataclass(frozen=True)
@@ -45,6 +49,9 @@ class Flags:
     max_request_bytes: int = Limits.request_bytes
     max_txn_ops: int = Limits.txn_ops
     record: Path | None = None
+    auto_compaction_mode: str = "periodic"
+    auto_compaction_retention: str = "0"
+    restore: Path | None = None
 
 
 @dataclass(frozen=True)
@@ -75,6 +82,8 @@ class Config:
     limits: Limits = field(default_factory=Limits)
     record: Path | None = None
     snapshot_bytes: int = 16 << 20
+    retention: ByAge | ByCount | None = None
+    restore: Path | None = None
 
     @property
     def advertised_http_urls(self) -> tuple[Url, ...]:
@@ -87,6 +96,8 @@ def configure(flags: Flags) -> Config:
     """The configuration of one member. Raises StartError."""
     if not flags.name or set(flags.name) & set(",="):
         raise StartError(f"--name must be a text without , and =; got {flags.name!r}")
+    if flags.restore and flags.initial_cluster_state == "existing":
+        raise StartError("--restore founds a new cluster; a member that joins must leave it out")
     tls = _client_tls(flags)
     clients = _listening(flags, "listen_client_urls", tls) or (CLIENT_URL,)
     http = _listening(flags, "listen_client_http_urls", tls)
@@ -116,7 +127,26 @@ def configure(flags: Flags) -> Config:
         peers=_peers(flags),
         limits=limits,
         record=flags.record,
+        retention=_retention(flags),
+        restore=flags.restore,
     )
+
+
+def _retention(flags: Flags) -> ByAge | ByCount | None:
+    text = flags.auto_compaction_retention or "0"
+    is_number = re.fullmatch(r"[0-9]{1,12}", text)
+    if flags.auto_compaction_mode == "revision":
+        if is_number:
+            return ByCount(int(text)) if int(text) else None
+        expected = "a number of revisions"
+    else:
+        duration = f"{text}h" if is_number else text
+        parts = re.findall(_DURATION, duration)
+        seconds = sum(float(number) * _SECONDS[unit] for number, unit in parts)
+        if re.fullmatch(f"({_DURATION})+", duration) and not 0 < seconds < 1:
+            return ByAge(seconds) if seconds else None
+        expected = "a number of hours, or a time like 1h30m of at least 1s"
+    raise StartError(f"--auto-compaction-retention must be {expected}; got {text!r}")
 
 
 def flag(name: str) -> str:

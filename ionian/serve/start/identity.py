@@ -21,6 +21,8 @@ from ionian.serve.start.flags import ANY_HOST, Config
 
 FILE = "member.json"
 RAFT = "raft"
+TRANSIT = "transit"
+"""A folder for a backup on its way in or out."""
 
 
 class Identity(Struct, frozen=True):
@@ -51,7 +53,8 @@ def stored(config: Config) -> Identity | None:
         return replace(identity, members={identity.id: _own_address(config)})
     address = identity.members.get(identity.id)
     if not config.peers.listen and config.peers.cluster.get(config.name, address) != address:
-        logger.warning("this member keeps its first peer address, %s", address)
+        fix = "to move it, run `etcdctl member update`, and pass --listen-peer-urls"
+        logger.warning("this member keeps its first peer address, %s; %s", address, fix)
     return identity
 
 

@@ -27,6 +27,9 @@ _SHARED_FLAGS = {
     "max_request_bytes",
     "max_txn_ops",
     "record",
+    "auto_compaction_mode",
+    "auto_compaction_retention",
+    "restore",
 }
 
 

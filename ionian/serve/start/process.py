@@ -6,9 +6,11 @@ import asyncio
 import gc
 import logging
 import re
+import resource
 import signal
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 
 import uvloop
 
@@ -24,7 +26,8 @@ _WORDS = {
     "join=True": "--initial-cluster-state existing",
     "needs add_member": "needs `etcdctl member add`",
     "by one with a new id and an empty folder": "with `etcdctl member remove` and `member add`",
-    ", or start a new cluster from a backup": "",
+    "new cluster from a backup": "new cluster with --restore",
+    "from_backup": "--restore",
 }
 
 
@@ -57,6 +60,9 @@ def run(
     logging.getLogger("ionian").setLevel(level)
     # While a thread works on the store, the event loop waits this long after each system call.
     sys.setswitchinterval(0.001)
+    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+    with suppress(ValueError, OSError):  # many shells allow only 1,024 files unless one asks
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
     except ReplicaError as error:

@@ -4,17 +4,24 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from contextlib import AsyncExitStack, suppress
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, suppress
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from starlette.types import ASGIApp
 
 from ionian import Replica, Stopped
-from ionian.serve.ports import gateway
+from ionian.serve.ports import gateway, port
 from ionian.serve.ports.listening import StartError, bound
 from ionian.serve.ports.metrics import Metrics
-from ionian.serve.ports.rpc import rpc_server
-from ionian.serve.services import cluster, expiry
+from ionian.serve.ports.room import Room
+from ionian.serve.ports.rpc import Rpc
+from ionian.serve.services import backups, cluster, expiry, retention
 from ionian.serve.services.member import Member, Summary, logger
 from ionian.serve.services.methods import methods
 from ionian.serve.services.racing import race
+from ionian.serve.services.urls import Url
 from ionian.serve.services.watchers import Watchers
 from ionian.serve.start import identity
 from ionian.serve.start.flags import Config
@@ -32,13 +39,15 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
     """
     stored = identity.stored(config)
     who = stored or await identity.first(config)
+    if config.restore and who.joins:
+        raise StartError(f"{config.data_dir} has other data; --restore needs an empty folder")
     server = _Server(config, who)
     async with AsyncExitStack() as opened:
         server.bind(opened)
         if stored is None:
             identity.store(who, config.data_dir)
         try:
-            await opened.enter_async_context(server.replica)
+            await server.open(opened)
         except Exception:
             if stored is None and not who.joins:  # the user may correct the flags
                 (config.data_dir / identity.FILE).unlink()
@@ -52,14 +61,15 @@ class _Server:
     def __init__(self, config: Config, who: Identity) -> None:
         self._config = config
         self._watchers = Watchers()
+        self._unpacked = config.data_dir / identity.TRANSIT / "restored"
         try:
             self.replica = self._replica(who)
         except ValueError as error:  # the folder remembers peers that today's flags do not allow
             fix = "pass the flags for TLS, or --insecure, as at the first start"
             raise StartError(f"{str(error).partition(';')[0]}; {fix}") from None
         self._member = Member(self.replica, who.id, who.cluster, config.limits)
-        self._metrics = Metrics(self._member, self._watchers)
-        self._http: list[gateway.HttpServer] = []
+        self._backups = backups.Backups(self._member, self._unpacked.parent)
+        self._ports: list[AbstractAsyncContextManager[None]] = []
 
     def _replica(self, who: Identity) -> Replica[Store]:
         config = self._config
@@ -70,6 +80,7 @@ class _Server:
             members=who.members or None,
             cluster=who.cluster,
             join=who.joins,
+            from_backup=self._unpacked if config.restore else None,
             listen=config.peers.listen,
             tls=config.peers.tls,
             insecure=config.peers.insecure,
@@ -88,37 +99,62 @@ class _Server:
     def bind(self, opened: AsyncExitStack) -> None:
         """Take the ports for clients. A port that is in use should fail before any file exists."""
         config = self._config
+        applications = self._applications()
+        connections = port.connections_per_port(config.limits, len(applications))
+        limits = replace(config.limits, connections=connections)
+        for url, application in applications:
+            listening = opened.enter_context(bound(url, limits.patience))
+            tls = config.tls if url.is_secure else None
+            self._ports.append(port.serving(application, listening, tls, limits))
+
+    def _applications(self) -> list[tuple[Url, ASGIApp]]:
+        config = self._config
         member = self._member
-        has_tls = config.peers.tls is not None
-        for_rpc = methods(member, self._watchers, cluster.ClusterService(member, has_tls))
-        for_json = methods(
-            member, self._watchers, cluster.ClusterService(member, has_tls, for_gateway=True)
-        )
-        for urls, served in ((config.http_urls, for_json), (config.metrics_urls, [])):
-            application = gateway.application(member, served, self._metrics)
-            for url in urls:
-                tls = config.tls if url.is_secure else None
-                server = gateway.HttpServer(application, opened.enter_context(bound(url)), tls)
-                self._http.append(server)
-        self._rpc = rpc_server(member, for_rpc, self._metrics, config.client_urls, config.tls)
+        room = Room(config.limits)
+        metrics = Metrics(member, self._watchers, room)
+        members = partial(cluster.ClusterService, member, config.peers.tls is not None)
+        served = methods(member, self._watchers, self._backups, members())
+        served_apart = methods(member, self._watchers, self._backups, members(for_gateway=True))
+        http = partial(gateway.application, member, metrics=metrics, room=room)
+        whole = Rpc(member, served, metrics, room, http(served))
+        return [
+            *((url, whole) for url in config.client_urls),
+            *((url, http(served_apart)) for url in config.http_urls),
+            *((url, http([])) for url in config.metrics_urls),
+        ]
+
+    async def open(self, opened: AsyncExitStack) -> None:
+        """Start the replica, from the file of `--restore` if there is one."""
+        try:
+            if self._config.restore is not None:
+                await asyncio.to_thread(self._unpack, self._config.restore)
+            await opened.enter_async_context(self.replica)
+        finally:
+            with suppress(OSError):
+                self._unpacked.unlink()
+        await self._backups.tidy()
+
+    def _unpack(self, saved: Path) -> None:
+        try:
+            self._unpacked.parent.mkdir(exist_ok=True)
+            backups.unpack(saved, self._unpacked)
+        except (ValueError, OSError) as error:
+            raise StartError(f"cannot restore {saved}: {error}") from None
 
     async def run(self, on_ready: Callable[[Member], object]) -> None:
         """Serve. At the end, streams are closed, and other calls get a moment to finish."""
-        await self._rpc.start()
-        serving = [asyncio.create_task(server.serve([server.socket])) for server in self._http]
-        try:
+        async with AsyncExitStack() as serving:
+            for each in self._ports:
+                await serving.enter_async_context(each)
+            serving.callback(self._member.is_stopping.set)
             with suppress(Stopped):
                 await race(
                     self.replica.wait_stopped(),
                     self._watchers.dispatch(),
                     expiry.end_leases(self._member),
+                    retention.compact(self._member, self._config.retention),
                     self._belong(on_ready),
                 )
-        finally:
-            self._member.is_stopping.set()
-            for server in self._http:
-                server.should_exit = True
-            await asyncio.gather(self._rpc.stop(self._config.limits.election_timeout), *serving)
         if self.replica.status().role == "stopped":
             await self.replica.wait_stopped()
 

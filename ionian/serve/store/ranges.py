@@ -25,22 +25,20 @@ def check_revision(keyspace: Keyspace, revision: int) -> None:
 
 def effort(keyspace: Keyspace, request: pb.RangeRequest) -> int:
     """About how many records a request makes the store look at."""
-    count = keyspace.count(request.key, request.range_end)
+    count = 0 if request.count_only else keyspace.count(request.key, request.range_end)
+    count = min(count, _needed(request) or count)
     if 0 < request.revision < keyspace.revision:
-        return count + len(keyspace.history) - keyspace.history.position(request.revision + 1)
-    if request.count_only:
-        return 0
-    return min(count, _needed(request) or count)
+        count += keyspace.effort_at(request.revision, request.key, request.range_end)
+    return count
 
 
 def answer(keyspace: Keyspace, request: pb.RangeRequest) -> list[bytes]:
     """The parts of the encoded response. Each is a valid message, and so are all together."""
-    records: Iterable[bytes]
     if request.revision > 0:
         check_revision(keyspace, request.revision)
     if 0 < request.revision < keyspace.revision:
         records = keyspace.records_at(request.revision, request.key, request.range_end)
-        count = len(records)
+        count = keyspace.count_at(request.revision, request.key, request.range_end)
     else:
         records = keyspace.records(request.key, request.range_end)
         count = keyspace.count(request.key, request.range_end)

@@ -8,7 +8,7 @@ from typing import TypeAlias, TypedDict, TypeVar
 
 from msgspec import DecodeError, msgpack
 
-from ionian import LongWork
+from ionian import Copy, LongWork
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import has_put
 from ionian.serve.api.errors import Error, EtcdError
@@ -203,18 +203,21 @@ class Store:
 
     # --- Snapshots
 
-    def snapshot(self) -> _Saved:
-        """The state as plain values."""
+    def snapshot(self) -> Copy:
+        """The state as plain values. Commands go on while it is written."""
         leases = self.leases
-        return _Saved(
+        saved = _Saved(
             format=_FORMAT,
             keyspace=self.keyspace.snapshot(),
-            leases=[(x.id, x.ttl, x.renewal, x.renewed_at, x.keys) for x in leases.by_id.values()],
+            leases=[
+                (x.id, x.ttl, x.renewal, x.renewed_at, set(x.keys)) for x in leases.by_id.values()
+            ],
             timing=(leases.renewals, leases.term, leases.term_began_at),
             members=msgpack.encode(self.members),
-            wanted_voters=self.wanted_voters,
-            alarms=self.alarms,
+            wanted_voters=set(self.wanted_voters),
+            alarms=set(self.alarms),
         )
+        return Copy(saved)
 
     def restore(self, saved: _Saved) -> None:
         """Take the state of a snapshot."""

@@ -148,7 +148,7 @@ class Transaction:
                 response.prev_kv.CopyFrom(earlier)
         if request.ignore_value or request.ignore_lease:
             # The key was there at the start, but this transaction may have deleted it since.
-            record = record or self._keyspace.records_at(revision - 1, key, b"")[0]
+            record = record or self._keyspace.record_at(revision - 1, key)
             kept = pb.KeyValue.FromString(record)
             kv.value = kept.value if request.ignore_value else kv.value
             kv.lease = kept.lease if request.ignore_lease else kv.lease

@@ -1,0 +1,104 @@
+"""Runs an ASGI application at a URL. Only this module knows that the server is h2corn."""
+
+from __future__ import annotations
+
+import asyncio
+import resource
+import socket
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import replace
+
+import h2corn
+from h2corn import _lib
+from starlette.types import ASGIApp
+
+from ionian.serve.ports.listening import ClientTLS, StartError
+from ionian.serve.services.member import Limits
+
+_ENDLESS_PATHS = (
+    "/etcdserverpb.Watch/Watch",
+    "/etcdserverpb.Lease/LeaseKeepAlive",
+    "/v3/watch",
+    "/v3beta/watch",
+)
+"""Their clients may be silent, or leave responses unread, for any time."""
+_OWN_DESCRIPTORS = 128
+"""Clients must leave so many to the log, the snapshots and the peers."""
+_HEADER_BYTES = 64 << 10
+_WINDOW_BYTES = 4 << 20
+"""What one connection may send before the application has read it."""
+
+_lib.emit_banner = lambda config, tls: None  # noqa: ARG005  # no option turns it off
+
+
+def connections_per_port(limits: Limits, ports: int) -> int:
+    """The limit, or a port's share of the files that the process may open."""
+    descriptors, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if descriptors == resource.RLIM_INFINITY:
+        return limits.connections
+    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // ports), 1)
+
+
+@asynccontextmanager
+async def serving(
+    application: ASGIApp, listening: socket.socket, tls: ClientTLS | None, limits: Limits
+) -> AsyncIterator[None]:
+    """Serve HTTP/1.1 and HTTP/2. At the end, calls get an election timeout to finish."""
+    server = h2corn.Server(application, _config(listening, tls, limits))
+    running = asyncio.create_task(server.serve())
+    try:
+        try:
+            await server.wait_started()
+        except (OSError, ValueError) as error:
+            fix = "" if tls is None else "; check --cert-file, --key-file and --trusted-ca-file"
+            raise StartError(f"cannot serve clients: {error}{fix}") from None
+        yield
+    finally:
+        running.cancel()
+        await asyncio.gather(running, return_exceptions=True)
+
+
+def _config(listening: socket.socket, tls: ClientTLS | None, limits: Limits) -> h2corn.Config:
+    patience = limits.patience
+    config = h2corn.Config(
+        bind=(f"fd://{listening.fileno()}",),
+        grpc=True,
+        lifespan="off",
+        access_log=False,
+        date_header=False,
+        runtime_threads=1,
+        limit_connections=limits.connections,
+        # At this limit a client would wait in silence. `Room` refuses it earlier, with an error.
+        max_concurrent_streams=2 * limits.calls,
+        limit_request_head_size=_HEADER_BYTES,
+        h2_max_header_list_size=_HEADER_BYTES,
+        h2_max_header_block_size=_HEADER_BYTES,
+        h2_initial_connection_window_size=_WINDOW_BYTES,
+        h2_initial_stream_window_size=_WINDOW_BYTES // 4,  # a stalled stream must not stop others
+        request_policies=(*(_policy(path, 0) for path in _ENDLESS_PATHS), _policy("/*", patience)),
+        timeout_handshake=patience,
+        timeout_request_header=patience,
+        h2_timeout_write=patience,
+        timeout_keep_alive=limits.idle_seconds,
+        timeout_graceful_shutdown=limits.election_timeout,
+    )
+    if tls is None:
+        return config
+    return replace(
+        config,
+        certfile=tls.certificate,
+        keyfile=tls.key,
+        ca_certs=tls.authority,
+        cert_reqs="none" if tls.authority is None else "required",
+    )
+
+
+def _policy(path: str, seconds: float) -> h2corn.RequestPolicy:
+    """Zero means no limit. The applications limit sizes themselves, with etcd's errors."""
+    return h2corn.RequestPolicy(
+        path=path,
+        max_request_body_size=0,
+        timeout_request_body_idle=seconds,
+        h2_timeout_response_stall=seconds,
+    )
