@@ -68,6 +68,10 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             return self.moves[node].address
         return self.given.get(node) or self.addresses.get(node, "")
 
+    def announced(self, node: int) -> str:
+        """Where the others dial a node. A node's own move counts before it has restarted there."""
+        return self.moves[node].address if node in self.moves else self.address(node)
+
     def started_with(self, given: dict[int, str]) -> Roster:
         """This roster with the user's addresses. One that the user has changed outranks a move."""
         moves = dict(self.moves)

@@ -221,6 +221,9 @@ class Sessions:
         return known is None
 
     def _note_result(self, result: object, is_own: bool, done: _Done) -> None:
+        if type(result) is bytes and len(result) <= MAX_KEPT_RESULT:  # the same, in fewer steps
+            done.add(result, values.encode_unchecked(result), result)
+            return
         data = _kept(result, self.codec)
         form = outcomes.of_result(result)
         if is_own and type(result) not in values.SCALARS:

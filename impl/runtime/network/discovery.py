@@ -55,5 +55,5 @@ async def discover(
 ) -> Discovery:
     """Ask the node at an address. Raises NotApplied if it does not answer."""
     roster = (await visit(address, Endpoints(tls, insecure), timeout)).roster
-    addresses = {node: roster.address(node) for node in roster.addresses}
+    addresses = {node: roster.announced(node) for node in roster.addresses}
     return Discovery(roster.cluster, roster.node, addresses, frozenset(roster.folders))

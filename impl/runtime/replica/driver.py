@@ -17,7 +17,7 @@ from msgspec import DecodeError
 
 from impl.host import RaftHost, events
 from impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
-from impl.raft.messages import AppendEntries, AppendReply, Message, Proposal
+from impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
 from impl.runtime.disk.log import Log
 from impl.runtime.disk.writer import Writer
 from impl.runtime.errors import (
@@ -197,7 +197,10 @@ class Driver:
             return
         self.error = error
         self.ending = self._loop.create_task(self._release())
-        if error is not None:
+        if error is None:
+            self._outbox.flush()
+        else:
+            self._outbox.stop_timer()
             unexpected = None if isinstance(error, ReplicaError) else error
             logger.critical("node %d stops: %s", self.id, described(error), exc_info=unexpected)
         self.commands.expire(math.inf, self._stopped())
@@ -341,6 +344,8 @@ class Driver:
             self._happen(events.Deliver(self.id, message))
             if type(message) is AppendEntries or type(message) is AppendReply:
                 self.hearing.fresh[message.sender] = message
+            elif type(message) is Proposal or type(message) is ReadRequest:
+                self._outbox.notice_call(message.sender)
         except LostLog as error:
             logger.error("node %d: %s", self.id, error)
             self.peers.send(message.sender, frames.LogLost())
@@ -406,7 +411,7 @@ class Driver:
                 self.applier.run()
             self._compare()
             if has_waited:
-                self._outbox.release()
+                self._outbox.release(is_urgent=bool(self.commands.held or self.reads.held))
             elif self._outbox.held:
                 self.wake()
         except BaseException as error:  # after Ctrl-C within `apply`, the object is half changed

@@ -362,8 +362,9 @@ class Replica(Generic[M]):
             fix = f'start it with members={{{driver.id}: "HOST:PORT"}}'
             raise ValueError(f"this node has no address; {fix}")
         self._settings.dialing.endpoints.parse(address)
+        announced = driver.admission.roster.announced
         for member in driver.host.applied_members.nodes:
-            if member not in (node, *leaving) and address == driver.peers.address(member):
+            if member not in (node, *leaving) and address == announced(member):
                 raise ValueError(f"{address} is the address of node {member}; choose another one")
 
     def _introduce(self, driver: Driver, node: int, address: str, leaving: int = 0) -> None:

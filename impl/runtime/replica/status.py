@@ -63,7 +63,7 @@ def status_of(driver: Driver) -> Status:
         role=role,
         leader=node.leader if driver.ending is None else None,
         term=node.current_term,
-        members={member: driver.peers.address(member) for member in members},
+        members={member: driver.admission.roster.announced(member) for member in members},
         voters=voters,
         learners=tuple(member for member in members if member not in voters),
         unreachable={peer: problem for peer, problem in problems.items() if problem},

@@ -25,9 +25,9 @@ def parse(kind: type[M], data: bytes) -> M:
         request = kind.FromString(data)
     except DecodeError:
         raise invalid(f"the request is not a valid {kind.__name__}") from None
-    size = request.ByteSize()
     request.DiscardUnknownFields()
-    if request.ByteSize() != size:
+    is_as_sent = request.SerializeToString() == data  # not if the client has sent a zero
+    if not is_as_sent and request.ByteSize() != kind.FromString(data).ByteSize():
         raise unimplemented(next(_unknown_fields(kind.FromString(data))))
     return request
 

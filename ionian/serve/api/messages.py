@@ -81,9 +81,11 @@ class RangeResponse(Message):
 
 
 class Records(Message):
-    """The field `kvs` of a `RangeResponse`, with records that are encoded already."""
+    """A `RangeResponse` with records that are encoded already."""
 
+    header: ResponseHeader = tag(1)
     kvs: list[bytes] = tag(2)
+    count: int = tag(4)
 
 
 class PutRequest(Message):

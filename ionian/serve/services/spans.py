@@ -25,10 +25,10 @@ class Span(NamedTuple):
         start, end = self
         if end == NO_END:
             return b""
-        if not end[-1]:
-            return commonprefix([start, end[:-1]])
-        highest = end[:-1] + bytes([end[-1] - 1])
-        return commonprefix([start, highest.ljust(len(start), b"\xff")])
+        highest = end[:-1]
+        if end[-1]:
+            highest = (highest + bytes([end[-1] - 1])).ljust(len(start), b"\xff")
+        return commonprefix([start, highest])  # noqa: RUF071  # these are no paths
 
 
 class Spans:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import ssl
 from dataclasses import dataclass, field, replace
@@ -15,6 +16,7 @@ from ionian.serve.services.urls import Url
 
 CLIENT_URL = Url(is_secure=False, host="127.0.0.1", port=2379)
 _HTTP_URL = replace(CLIENT_URL, port=2381)
+IDENTITY_FILE = "member.json"
 ANY_HOST = ("0.0.0.0", "::")
 _SECONDS = {"h": 3600, "ms": 0.001, "m": 60, "s": 1}
 _DURATION = rf"([0-9]{{1,12}}(?:\.[0-9]+)?)({'|'.join(_SECONDS)})"
@@ -118,7 +120,7 @@ def configure(flags: Flags) -> Config:
     )
     return Config(
         name=flags.name,
-        data_dir=flags.data_dir or Path(f"{flags.name}.ionian"),
+        data_dir=_data_dir(flags),
         client_urls=clients,
         advertised_urls=advertised,
         http_urls=http if http or flags.listen_client_urls else (_HTTP_URL,),
@@ -130,6 +132,10 @@ def configure(flags: Flags) -> Config:
         retention=_retention(flags),
         restore=flags.restore,
     )
+
+
+def _data_dir(flags: Flags) -> Path:
+    return flags.data_dir or Path(f"{flags.name}.ionian")
 
 
 def _retention(flags: Flags) -> ByAge | ByCount | None:
@@ -246,6 +252,8 @@ def _peers(flags: Flags) -> Peers:
         cluster[name or str(url)] = url  # etcdctl prints members that never started without a name
     if cluster and flags.name not in cluster:
         raise StartError(f"--initial-cluster has no member {flags.name!r}; pass its --name")
+    if own is not None and os.path.exists(_data_dir(flags) / IDENTITY_FILE):
+        cluster[flags.name] = own  # a member that has moved may keep its first --initial-cluster
     if own is not None and cluster.setdefault(flags.name, own) != own:
         other = f"--initial-cluster has {cluster[flags.name]}"
         raise StartError(f"--initial-advertise-peer-urls is {own}, but {other}; make them equal")

@@ -17,9 +17,8 @@ from msgspec.structs import replace
 from ionian import NotApplied, discover
 from ionian.serve.ports.listening import StartError
 from ionian.serve.services.member import hashed, logger
-from ionian.serve.start.flags import ANY_HOST, Config
+from ionian.serve.start.flags import ANY_HOST, IDENTITY_FILE, Config
 
-FILE = "member.json"
 RAFT = "raft"
 TRANSIT = "transit"
 """A folder for a backup on its way in or out."""
@@ -37,7 +36,7 @@ class Identity(Struct, frozen=True):
 
 def stored(config: Config) -> Identity | None:
     """The identity in the data folder; None before the first start."""
-    file = config.data_dir / FILE
+    file = config.data_dir / IDENTITY_FILE
     if (config.data_dir / "member").is_dir():
         problem = f"{config.data_dir} holds etcd's data, which Ionian cannot read"
         raise StartError(f"{problem}; choose another --data-dir")
@@ -111,14 +110,14 @@ async def _invited(config: Config) -> Identity:
 
 def store(identity: Identity, data_dir: Path) -> None:
     """Write the identity durably."""
-    unfinished = data_dir / f"{FILE}.new"
+    unfinished = data_dir / f"{IDENTITY_FILE}.new"
     try:
         data_dir.mkdir(mode=0o700, parents=True, exist_ok=True)
         with unfinished.open("wb") as file:
             file.write(json.encode(identity) + b"\n")
             file.flush()
             os.fsync(file.fileno())
-        unfinished.replace(data_dir / FILE)
+        unfinished.replace(data_dir / IDENTITY_FILE)
         for folder in (data_dir, data_dir.resolve().parent):
             descriptor = os.open(folder, os.O_RDONLY)
             try:

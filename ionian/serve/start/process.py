@@ -60,6 +60,8 @@ def run(
     logging.getLogger("ionian").setLevel(level)
     # While a thread works on the store, the event loop waits this long after each system call.
     sys.setswitchinterval(0.001)
+    # Calls leave few cycles. By default, each batch of them would be searched while it waits.
+    gc.set_threshold(20_000)
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     with suppress(ValueError, OSError):  # many shells allow only 1,024 files unless one asks
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))

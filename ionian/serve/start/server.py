@@ -18,13 +18,13 @@ from ionian.serve.ports.metrics import Metrics
 from ionian.serve.ports.room import Room
 from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services import backups, cluster, expiry, retention
-from ionian.serve.services.member import Member, Summary, logger
+from ionian.serve.services.member import Member, logger
 from ionian.serve.services.methods import methods
 from ionian.serve.services.racing import race
 from ionian.serve.services.urls import Url
 from ionian.serve.services.watchers import Watchers
 from ionian.serve.start import identity
-from ionian.serve.start.flags import Config
+from ionian.serve.start.flags import IDENTITY_FILE, Config
 from ionian.serve.start.identity import Identity
 from ionian.serve.store.commands import Describe
 from ionian.serve.store.store import Store
@@ -50,7 +50,7 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
             await server.open(opened)
         except Exception:
             if stored is None and not who.joins:  # the user may correct the flags
-                (config.data_dir / identity.FILE).unlink()
+                (config.data_dir / IDENTITY_FILE).unlink()
             raise
         if stored is not None:
             identity.store(who, config.data_dir)  # a lone member may have got a port
@@ -93,7 +93,7 @@ class _Server:
         )
 
     def _notice(self, store: Store) -> None:
-        self._member.summary = Summary.of(store)
+        self._member.summary.renew(store)
         self._watchers.notice(store)
 
     def bind(self, opened: AsyncExitStack) -> None:

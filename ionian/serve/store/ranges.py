@@ -32,6 +32,22 @@ def effort(keyspace: Keyspace, request: pb.RangeRequest) -> int:
     return count
 
 
+def is_simple(request: pb.RangeRequest) -> bool:
+    """Whether it asks for the present record of one key, as most do."""
+    is_cut = request.keys_only or request.count_only
+    return not (request.range_end or request.revision or is_cut or _has_filter(request))
+
+
+def answer_simply(keyspace: Keyspace, key: bytes) -> bytes:
+    """The encoded response to such a request."""
+    response = pb.Records()
+    response.header.revision = keyspace.revision
+    if record := keyspace.live.get(key):
+        response.kvs.append(record)
+        response.count = 1
+    return response.SerializeToString()
+
+
 def answer(keyspace: Keyspace, request: pb.RangeRequest) -> list[bytes]:
     """The parts of the encoded response. Each is a valid message, and so are all together."""
     if request.revision > 0:

@@ -69,6 +69,8 @@ class Store:
 
     def range(self, request: pb.RangeRequest) -> bytes | LongWork[bytes]:
         """The encoded response to a Range."""
+        if ranges.is_simple(request):
+            return ranges.answer_simply(self.keyspace, request.key)
         effort = ranges.effort(self.keyspace, request)
         return paced(effort, lambda: b"".join(ranges.answer(self.keyspace, request)))
 
@@ -84,12 +86,12 @@ class Store:
             command = commands.decode(encoded)
         except DecodeError as error:  # to go on without it would part this member from the others
             raise SystemExit(f"the log has a command of a later release ({error})") from None
+        if type(command) is commands.Put:  # most commands are, and none is long
+            return self._result(command)
         return paced(self._effort(command), partial(self._result, command))
 
     def _effort(self, command: Command) -> int:
         match command:
-            case commands.Put():
-                return 0
             case commands.DeleteRange():
                 deletion = pb.DeleteRangeRequest.FromString(command.request)
                 return self.keyspace.count(deletion.key, deletion.range_end)

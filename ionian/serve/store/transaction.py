@@ -131,21 +131,19 @@ class Transaction:
     def _put(self, request: pb.PutRequest, response: pb.PutResponse) -> None:
         key = request.key
         revision = self._revision
-        kv = pb.KeyValue(
-            key=key,
-            create_revision=revision,
-            mod_revision=revision,
-            version=1,
-            value=request.value,
-            lease=request.lease,
-        )
-        if record := self._keyspace.live.get(key):
-            earlier = pb.KeyValue.FromString(record)
-            kv.create_revision = earlier.create_revision
-            kv.version = earlier.version + 1
-            self._detach(earlier)
+        record = self._keyspace.live.get(key, b"")
+        kv = pb.KeyValue.FromString(record)  # to change a message is faster than to make one
+        if record:
+            self._detach(kv)
             if request.prev_kv:
-                response.prev_kv.CopyFrom(earlier)
+                response.prev_kv.CopyFrom(kv)
+        else:
+            kv.key = key
+            kv.create_revision = revision
+        kv.mod_revision = revision
+        kv.version += 1
+        kv.value = request.value
+        kv.lease = request.lease
         if request.ignore_value or request.ignore_lease:
             # The key was there at the start, but this transaction may have deleted it since.
             record = record or self._keyspace.record_at(revision - 1, key)

@@ -60,6 +60,8 @@ class Client:
             if name in ("Watch", "LeaseKeepAlive")
             else self.channel.unary_unary
         )
+        if name == "Snapshot":
+            kind = self.channel.unary_stream
         path = f"/{method.containing_service.full_name}/{name}"
         decode = partial(self.decode, getattr(pb, method.output_type.name))
         return kind(path, lambda request: request.SerializeToString(), decode)

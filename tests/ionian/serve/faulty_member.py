@@ -2,7 +2,7 @@
 the run's calls.
 
 The client also watches all keys, and appends each event to a file. After a kill, it goes on at the
-next revision.
+next revision. Further clients take locks by lease; see `locks.py`.
 """
 
 import asyncio
@@ -22,6 +22,7 @@ from ionian.serve.services.urls import Url
 from ionian.serve.start import identity
 from ionian.serve.start.flags import Config, Peers
 from ionian.serve.start.server import serve
+from tests.ionian.serve.locks import LOCKS, Contender
 
 IS_SERIALIZABLE = False
 
@@ -138,6 +139,8 @@ async def main():
         async def make_client():
             client = Client(channel, await ready, folder.with_suffix(".events"))
             tasks.create_task(client.watch())
+            for lock in LOCKS:
+                tasks.create_task(Contender(channel, lock, folder.with_suffix(".locks")).run())
             return client
 
         async def answer(call):

@@ -30,6 +30,7 @@ pytestmark = [needs_etcd, pytest.mark.slow]
 
 OWN_VALUES = {
     *("header.cluster_id", "header.member_id", "header.raft_term"),
+    *("version", "hash"),
     *("dbSize", "dbSizeInUse", "leader", "raftIndex", "raftTerm", "raftAppliedIndex"),
     *("member.ID", "member.peerURLs", "members.ID", "members.peerURLs", "members.clientURLs"),
 }
@@ -240,7 +241,7 @@ class Requests(RuleBasedStateMachine):
             assert self.answer().compact_revision
             self.pair.seen["a compacted watch"] += 1
         else:
-            self.watchers[created.watch_id] = request
+            self.watchers[created.watch_id] = request | {"start_revision": start}
 
     @rule(choice=st.integers(0, 5))
     def cancel(self, choice):
@@ -250,7 +251,9 @@ class Requests(RuleBasedStateMachine):
         watcher = sorted(self.watchers)[choice % len(self.watchers)]
         del self.watchers[watcher]
         self.exchange(cancel_request={"watch_id": watcher})
-        self.exchange(progress_request={})
+        starts = [request["start_revision"] for request in self.watchers.values()]
+        if max(starts, default=0) <= self.pair.revision:  # else only etcd 3.4.23 would answer
+            self.exchange(progress_request={})
 
     def compare_events(self):
         """Give each watcher one more event, and compare all up to that one."""
@@ -407,6 +410,18 @@ def test_the_status_without_keys_with_keys_and_with_an_alarm(pair):
     pair.call("Status")
 
 
+def test_hashes_and_defragmenting(pair):
+    for _ in range(4):
+        pair.call("Put", key=b"a")
+    pair.call("HashKV")
+    pair.call("Compact", revision=3, physical=True)
+    for revision in (0, 2, 4, 5, 6):  # etcd 3.4.23 refuses the compacted revision itself
+        pair.call("HashKV", revision=revision)
+    pair.call("Hash")
+    pair.call("Defragment")
+    pair.call("MemberUpdate", ID=5, peerURLs=[f"http://{pair.nodes[0].client}"])
+
+
 def test_responses_that_are_encoded_in_parts(pair):
     for batch in range(20):
         keys = [b"%02d/%03d" % (batch, number) for number in range(128)]
@@ -433,7 +448,7 @@ def test_fragments(pair):
 
 
 def life_of_a_second_member(program, root):
-    """The responses while a member joins as a learner, is promoted, and is removed."""
+    """The responses while a learner is added, moved, started, promoted and removed."""
     responses = []
 
     def call(node, name, **fields):
@@ -452,7 +467,9 @@ def life_of_a_second_member(program, root):
         first_id = call(first, "MemberList").members[0].ID
         call(first, "MoveLeader", targetID=first_id)
         added = call(first, "MemberAdd", peerURLs=[f"http://{second.peer}"], isLearner=True)
-        both = ",".join(f"{node.name}=http://{node.peer}" for node in cluster.nodes)
+        second.peer = cluster.add().peer
+        call(first, "MemberUpdate", ID=added.member.ID, peerURLs=[f"http://{second.peer}"])
+        both = ",".join(f"{node.name}=http://{node.peer}" for node in (first, second))
         cluster.start(second, f"--initial-cluster={both}", "--initial-cluster-state=existing")
         until(second.is_healthy)
         with wire.Client(first.client) as client:

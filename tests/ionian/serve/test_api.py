@@ -3,12 +3,12 @@
 import asyncio
 import json
 import time
+from dataclasses import replace
 from urllib.error import HTTPError
 
 import aetcd
 import pytest
 from aetcd.rpc import kv_pb2
-from prometheus_client.parser import text_string_to_metric_families
 
 from benchmarks.serve.clusters import PATIENCE, fetch, until
 from ionian.serve.api import messages
@@ -17,16 +17,9 @@ from tests.ionian.serve.clients import EVERYTHING, METHODS, Client, Watch, pb, r
 SERVED = {
     *("Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MoveLeader", "Alarm"),
     *("LeaseGrant", "LeaseRevoke", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases"),
-    *("MemberList", "MemberAdd", "MemberRemove", "MemberPromote"),
+    *("MemberList", "MemberAdd", "MemberRemove", "MemberPromote", "MemberUpdate"),
+    *("Defragment", "Hash", "HashKV", "Snapshot"),
 }
-
-
-def metric(node, name):
-    with fetch(f"http://{node.http}/metrics") as response:
-        families = text_string_to_metric_families(response.read().decode())
-    return sum(
-        sample.value for family in families for sample in family.samples if sample.name == name
-    )
 
 
 def post(node, path, body, **headers):
@@ -196,21 +189,15 @@ def test_a_lease_ends_in_time_and_not_before(client):
 
 
 @pytest.mark.slow
-def test_a_client_that_does_not_read_is_cancelled_and_delays_nobody(node, client):
+def test_a_client_that_pauses_gets_every_event_and_delays_nobody(node, client):
     with Client(node.client, options=[("grpc.http2.bdp_probe", 0)]) as other, Watch(other) as slow:
         first = slow.create(key=b"a").header.revision + 1
-        deadline = time.monotonic() + PATIENCE
-        while metric(node, "etcd_debugging_mvcc_watcher_total"):
-            assert time.monotonic() < deadline
+        for _ in range(40):
             client.Put(key=b"a", value=bytes(1 << 20))
-            time.sleep(0.03)
-        revisions = []
-        while not (response := slow.next()).canceled:
-            revisions += [event.kv.mod_revision for event in response.events]
-    assert revisions == list(range(first, first + len(revisions)))
-    assert response.cancel_reason.endswith(
-        f"too slow; watch again from revision {revisions[-1] + 1}"
-    )
+        until(lambda: node.metric("etcd_debugging_mvcc_slow_watcher_total") == 1)
+        assert [event.kv.mod_revision - first for event in slow.events(40)] == list(range(40))
+        client.Put(key=b"a")
+        assert slow.events(1)[0].kv.mod_revision == first + 40
     client.Compact(revision=client.DeleteRange(key=b"a").header.revision)
 
 
@@ -241,13 +228,24 @@ def test_the_python_client(node):
 def test_monitoring(node, client):
     assert post(node, "/health", None) == (200, {"health": "true"})
     assert post(node, "/version", None)[1]["etcdserver"] == client.Status().version
-    calls = metric(node, "grpc_server_handled_total")
+    calls = node.metric("grpc_server_handled_total")
     revision = client.Put(key=b"a").header.revision
-    assert metric(node, "grpc_server_handled_total") > calls
-    assert metric(node, "etcd_debugging_mvcc_current_revision") == revision
+    assert node.metric("grpc_server_handled_total") > calls
+    assert node.metric("etcd_debugging_mvcc_current_revision") == revision
     assert (
-        metric(node, "etcd_debugging_mvcc_keys_total") == metric(node, "etcd_server_is_leader") == 1
+        node.metric("etcd_debugging_mvcc_keys_total") == node.metric("etcd_server_is_leader") == 1
     )
+
+
+def test_the_client_port_serves_json_and_monitoring_too(node, client):
+    shared = replace(node, http=node.client)
+    assert shared.is_healthy()
+    assert shared.metric("etcd_server_is_leader") == 1
+    assert post(shared, "/v3/kv/put", b'{"key": "YQ==", "value": "Yg=="}')[0] == 200
+    assert client.Range(key=b"a").kvs[0].value == b"b"
+    (member,) = post(shared, "/v3/cluster/member/list", b"")[1]["members"]
+    assert member["clientURLs"] == [f"http://{node.client}"]
+    assert post(shared, "/v3/kv/put", b'{"key": "YQ=="}', Origin="http://127.0.0.1")[0] == 403
 
 
 def test_each_kind_of_client_is_told_its_own_port(node, client):
@@ -295,4 +293,4 @@ def test_a_watcher_ends_with_its_connection(node, client):
         watch.create(key=b"a")
         client.Put(key=b"a", value=b"b")
         assert json.loads(response.readline())["result"]["events"][0]["kv"]["value"] == "Yg=="
-    until(lambda: metric(node, "etcd_debugging_mvcc_watcher_total") == 0)
+    until(lambda: node.metric("etcd_debugging_mvcc_watcher_total") == 0)

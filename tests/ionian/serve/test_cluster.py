@@ -19,6 +19,7 @@ from tests.ionian.serve.clients import (
     refusal,
     start_etcdctl,
 )
+from tests.ionian.serve.test_operation import page, saved
 from tests.ionian.serve.test_start import failure
 
 pytestmark = pytest.mark.slow
@@ -59,7 +60,10 @@ def test_etcdctl(cluster):
     assert "has been compacted" in etcdctl(at, "watch", "a", "--rev=2", status=5)
     assert etcdctl(at, "endpoint", "health").count("is healthy") == 3
     assert etcdctl(at, "alarm", "list") == ""
-    assert "Defragment is not implemented" in etcdctl(at, "defrag", status=1)
+    assert etcdctl(at, "defrag").count("Finished defragmenting") == 3
+    hashes = [line.split(", ")[1] for line in etcdctl(at, "endpoint", "hashkv").splitlines()]
+    assert hashes == [hashes[0]] * 3
+    assert "UserList is not implemented" in etcdctl(at, "user", "list", status=1)
     follower = next(node for node in cluster.nodes if node is not cluster.leader())
     with Client(follower.client) as client:
         assert refusal(client.MoveLeader, targetID=1)[1] == "etcdserver: not leader"
@@ -172,6 +176,25 @@ def test_members_are_replaced_added_and_promoted(cluster):
     until(lambda: members().keys() == {node.name for node in cluster.running})
 
 
+@needs_etcd
+def test_a_member_moves(cluster):
+    moving, staying, third = cluster.nodes
+    update = ("member", "update", hex_id(moving))
+    taken = etcdctl(staying.client, *update, f"--peer-urls=http://{third.peer}", status=1)
+    assert "Peer URLs already exists" in taken
+    moving.peer = cluster.add().peer
+    cluster.nodes.pop()
+    assert "updated in" in etcdctl(staying.client, *update, f"--peer-urls=http://{moving.peer}")
+    for node in cluster.nodes:
+        until(lambda node=node: moving.peer in etcdctl(node.client, "member", "list"))
+    moving.kill()
+    third.kill()  # so the moved member is needed for a majority
+    cluster.start(moving)  # its --initial-cluster still has the old URL
+    until(moving.is_healthy)
+    assert etcdctl(moving.client, "put", "a", "1") == "OK\n"
+    assert moving.peer in etcdctl(moving.client, "member", "list")
+
+
 def test_a_new_leader_gives_each_lease_its_full_time(cluster):
     leader = cluster.leader()
     with (
@@ -207,3 +230,12 @@ def test_a_member_without_a_majority_says_so(cluster):
         with pytest.raises(OSError, match="503") as unhealthy:
             node.is_healthy()
         unhealthy.value.close()
+        assert page(node, "/livez") == (200, "ok\n")
+        assert page(node, "/readyz?exclude=linearizable_read") == (200, "ok\n")
+        report = "[+]serializable_read ok\n[-]linearizable_read failed: RAFT NO LEADER\n"
+        assert page(node, "/readyz") == (503, report)
+        assert saved(client).startswith(b"IONIAN")
+    node.kill()
+    cluster.start(node)
+    assert until(lambda: page(node, "/livez")) == (200, "ok\n")
+    assert page(node, "/readyz")[0] == 503

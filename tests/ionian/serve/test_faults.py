@@ -11,6 +11,7 @@ import pytest
 from impl.runtime.testing import processes
 from impl.runtime.testing.real_run import Plan
 from ionian.cli import run_real
+from tests.ionian.serve import locks
 
 
 def run(plan, root, monkeypatch, bug="pass"):
@@ -46,17 +47,43 @@ def check(plan, root, monkeypatch):
     assert (done.history.verdict, done.trace.verdict) == ("linearizable", "valid")
     assert set(done.outcome.faults) == set(plan.faults)
     check_watches(done)
+    return locks.judge(done.root)
 
 
 @pytest.mark.slow
 def test_each_kind_of_fault(tmp_path, monkeypatch):
-    check(Plan(seconds=0), tmp_path, monkeypatch)
+    assert check(Plan(seconds=0), tmp_path, monkeypatch).leases
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", [1, 2])
 def test_many_faults(tmp_path, monkeypatch, seed):
-    check(Plan(seed=seed, kills=25), tmp_path, monkeypatch)
+    judged = check(Plan(seed=seed, kills=25), tmp_path, monkeypatch)
+    assert judged.expiries > 10
+
+
+@pytest.mark.long
+def test_locks_with_paused_members_and_clients(tmp_path, monkeypatch):
+    judged = check(Plan(seconds=60, faults=("pause",)), tmp_path, monkeypatch)
+    print(judged)  # noqa: T201  # shown with -s
+    assert min(judged.expiries, judged.renewals, judged.successions) > 10
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "bug",
+    [
+        "import ionian.serve.services.expiry as e, time; "
+        "e.monotonic = lambda: 1.5 * time.monotonic()",
+        "from ionian.serve.store.leases import Leases as L; renew = L.renew; "
+        "L.renew = lambda leases, lease, now: lease.renewal or renew(leases, lease, now)",
+    ],
+    ids=["a fast clock", "a lost renewal"],
+)
+def test_a_lease_that_ends_early_is_found(tmp_path, monkeypatch, bug):
+    done = run(Plan(seconds=20, faults=("pause",)), tmp_path, monkeypatch, bug)
+    with pytest.raises(AssertionError, match="early"):
+        locks.judge(done.root)
 
 
 @pytest.mark.long
@@ -73,8 +100,8 @@ def test_stale_reads_are_found(tmp_path, monkeypatch):
 @pytest.mark.long
 def test_a_gap_is_found(tmp_path, monkeypatch):
     bug = (
-        "from ionian.serve.services.watchers import Watcher as W; wants = W.wants; "
-        "W.wants = lambda w, c, p: wants(w, c, p) and c.revisions[p] != 3"
+        "from ionian.serve.services.watchers import Watcher as W; wanted = W.wanted; "
+        "W.wanted = lambda w, c, ps: [p for p in wanted(w, c, ps) if c.revisions[p] != 3]"
     )
     with pytest.raises(AssertionError, match="has a gap"):
         check_watches(run(Plan(seconds=0, faults=("crash",)), tmp_path, monkeypatch, bug))

@@ -77,7 +77,7 @@ class Register:
         )
 
     def snapshot(self):
-        return values.encode(self.store.snapshot())
+        return values.encode(self.store.snapshot().state)
 
     def restore(self, data):
         self.store.restore(values.decode(data))

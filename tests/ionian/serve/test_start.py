@@ -9,6 +9,9 @@ import subprocess
 import sys
 import urllib.request
 from contextlib import ExitStack, suppress
+from dataclasses import replace
+from functools import partial
+from itertools import product
 
 import psutil
 import pytest
@@ -111,6 +114,12 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
             "--initial-cluster default=http://127.0.0.1:1 --initial-advertise-peer-urls http://127.0.0.1:2",
             "make them equal",
         ),
+        ("--auto-compaction-retention 5d", "a time like 1h30m"),
+        ("--auto-compaction-retention 1ms", "at least 1s"),
+        ("--auto-compaction-retention -1", "a number of hours"),
+        ("--auto-compaction-mode revision --auto-compaction-retention 1h", "number of revisions"),
+        ("--restore missing.db", "does not exist"),
+        ("--restore ca.pem --initial-cluster-state existing", "--restore founds a new cluster"),
         ("--name a=b", "--name must be"),
         ("--local 3 --name a", "--local sets --name itself"),
         ("--local 0", "1<=x<=9"),
@@ -134,7 +143,7 @@ def test_etcds_variables_are_read(monkeypatch):
 
 
 def test_without_the_extra_the_command_says_what_to_install():
-    program = "import sys; sys.modules['grpc'] = None; from ionian.__main__ import main; main()"
+    program = "import sys; sys.modules['h2corn'] = None; from ionian.__main__ import main; main()"
     done = subprocess.run(
         [sys.executable, "-c", program, "serve"],
         capture_output=True,
@@ -145,7 +154,7 @@ def test_without_the_extra_the_command_says_what_to_install():
     )
     assert (done.returncode, done.stderr) == (
         2,
-        f"error: ionian serve needs grpc: {install_command('serve')}\n",
+        f"error: ionian serve needs h2corn: {install_command('serve')}\n",
     )
 
 
@@ -294,15 +303,17 @@ def test_tls_with_client_certificates(pems):
                 f"--initial-cluster={founders}",
                 *(f"--{name}-urls=https://{address}" for name, address in urls.items()),
             )
-        assert b"true" in until(lambda: health(node, ""))
+        shared = replace(node, http=node.client)
+        for port in (node, shared):
+            assert b"true" in until(partial(health, port, ""))
         with Client(node.client, credentials("")) as client:
             assert client.Put(key=b"a").header.revision == 2
         for stranger in (None, credentials(None), credentials("other-")):
             with Client(node.client, stranger) as client:
                 assert refusal(client.Range, key=b"a")[0] == "UNAVAILABLE"
-        for prefix in (None, "other-"):
+        for port, prefix in product((node, shared), (None, "other-")):
             with pytest.raises(OSError):  # noqa: PT011  # an alert or a reset
-                health(node, prefix)
+                health(port, prefix)
 
 
 def free_ports(opened, count):

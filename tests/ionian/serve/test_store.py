@@ -1,5 +1,6 @@
 """The store alone, and on simulated clusters."""
 
+import sys
 from itertools import count
 from random import Random
 
@@ -9,7 +10,8 @@ from msgspec import msgpack
 from impl.runtime.machine import parts
 from ionian import LongWork, assert_replicates
 from ionian.serve.api import messages as pb
-from ionian.serve.store import commands, piecemeal
+from ionian.serve.store import commands, piecemeal, ranges
+from ionian.serve.store import keyspace as keyspaces
 from ionian.serve.store.keyspace import Keyspace
 from ionian.serve.store.store import Store
 
@@ -92,11 +94,88 @@ def test_every_old_revision_is_what_it_was():
         keyspace = store.keyspace
         states[keyspace.revision] = list(keyspace.records(b"a", b"d"))
         restored = Store()
-        restored.restore(parts.join(parts.split(store.snapshot())))
+        restored.restore(parts.join(parts.split(store.snapshot().state)))
         assert view(restored) == view(store)
     assert 1 < keyspace.compacted < keyspace.revision - 20
     for revision in range(keyspace.compacted, keyspace.revision + 1):
-        assert keyspace.records_at(revision, b"a", b"d") == states[revision]
+        assert list(keyspace.records_at(revision, b"a", b"d")) == states[revision]
+
+
+def test_old_ranges_stay_right_while_writes_and_compactions_go_on():
+    random = Random(2)
+    keyspace = Keyspace()
+    keys = [b"%c" % letter for letter in b"abcdefgh"]
+    states = {1: {}}
+    for revision in range(2, 400):
+        for key in random.choices(keys, k=3):
+            deletes = key in keyspace.live and random.random() < 0.5
+            keyspace.write(revision, key, b"" if deletes else random.randbytes(4))
+        states[revision] = dict(keyspace.live)
+        if revision % 40 == 0:
+            keyspace.compact(revision - random.randrange(5))
+            restored = Keyspace.restored(keyspace.snapshot())
+            assert (restored.live, restored.history) == (keyspace.live, keyspace.history)
+        for _ in range(10):
+            old = random.randint(max(keyspace.compacted, 1), revision)
+            span = random.choice(keys), random.choice([b"", b"\0", b"f"])
+            state = states[old]
+            expected = [state[key] for key in sorted(state) if keyspaces.covers(*span, key)]
+            assert list(keyspace.records_at(old, *span)) == expected
+            assert keyspace.count_at(old, *span) == len(expected)
+
+
+def lines_run(work):
+    """A measure of cost that a busy machine does not change."""
+    lines = count()
+
+    def trace(*_):
+        next(lines)
+        return trace
+
+    earlier = sys.gettrace()
+    sys.settrace(trace)
+    try:
+        work()
+    finally:
+        sys.settrace(earlier)
+    return next(lines)
+
+
+@pytest.mark.parametrize(
+    ("changed", "record"),
+    [(b"other%d", b"new"), (b"k%04d", b"new"), (b"k%04d", b""), (b"k%04d+", b"new")],
+    ids=["elsewhere", "rewritten", "deleted", "between"],
+)
+def test_pages_at_an_old_revision_take_linear_time(changed, record):
+    def cost(size):
+        keyspace = Keyspace()
+        keys = [b"k%04d" % number for number in range(size)]
+        for key in keys:
+            keyspace.write(2, key, pb.KeyValue(key=key).SerializeToString())
+        for number in range(size):
+            keyspace.write(3, changed % number, record)
+
+        def read_pages():
+            for first in range(0, size, 10):
+                request = pb.RangeRequest(key=keys[first], range_end=b"l", limit=10, revision=2)
+                page = pb.RangeResponse.FromString(b"".join(ranges.answer(keyspace, request)))
+                assert [kv.key for kv in page.kvs] == keys[first : first + 10]
+                assert page.count == size - first
+                keyspace.write(keyspace.revision + 1, keys[-1], b"meanwhile")
+
+        return lines_run(read_pages)
+
+    assert cost(800) < 5 * cost(200)
+
+
+def test_no_later_command_changes_a_snapshot():
+    random = Random(3)
+    store = Store()
+    for _ in range(200):
+        state = store.snapshot().state
+        before = list(parts.split(state))
+        store.apply(draw(random))
+        assert list(parts.split(state)) == before
 
 
 @pytest.mark.parametrize("value", [b"", bytes(1000)], ids=["small", "large"])
@@ -221,7 +300,7 @@ def test_stored_commands_and_snapshots_keep_opening():
         }
     )
     apply(store, commands.Expire(7, 1, 1))
-    assert (store.keyspace.revision, store.keyspace.records_at(2, b"a", b"")) == (3, [record])
+    assert (store.keyspace.revision, store.keyspace.record_at(2, b"a")) == (3, record)
 
 
 def test_a_command_of_a_later_release_stops_the_member():

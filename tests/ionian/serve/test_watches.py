@@ -4,14 +4,22 @@ between.
 
 import asyncio
 from contextlib import asynccontextmanager
+from functools import wraps
+from itertools import product
+from random import Random
+
+import pytest
 
 from ionian.serve.api import messages as pb
+from ionian.serve.services import events, watch_stream
 from ionian.serve.services.member import Limits, Summary
+from ionian.serve.services.spans import Span, Spans
 from ionian.serve.services.watch_stream import WatchStream
-from ionian.serve.services.watchers import Watchers
+from ionian.serve.services.watchers import Watcher, Watchers
 from ionian.serve.store import commands
+from ionian.serve.store.keyspace import covers
 from ionian.serve.store.store import Store
-from tests.ionian.serve.test_store import apply, put
+from tests.ionian.serve.test_store import apply, lines_run, put
 
 
 class Bench:
@@ -59,7 +67,7 @@ async def started(**limits):
 
 
 def in_loop(test):
-    return lambda: asyncio.run(test())
+    return wraps(test)(lambda **fixtures: asyncio.run(test(**fixtures)))
 
 
 def revisions(response):
@@ -98,7 +106,7 @@ async def test_a_snapshot_brings_its_events_or_cancels():
         ):
             for command in changes:
                 apply(leader, command)
-            bench.store.restore(leader.snapshot())
+            bench.store.restore(leader.snapshot().state)
             bench.watchers.notice(bench.store)
         first, second, third = [await bench.next() for _ in range(3)]
         assert (first.watch_id, revisions(first)) == (0, [2, 3])
@@ -143,3 +151,142 @@ async def test_an_idle_watcher_is_notified_if_it_has_asked():
         for _ in range(2):
             response = await bench.next()
             assert (response.watch_id, response.header.revision, revisions(response)) == (1, 2, [])
+
+
+async def turns(count=30):
+    for _ in range(count):
+        await asyncio.sleep(0)
+
+
+@in_loop
+async def test_no_notice_names_a_revision_before_the_start():
+    async with started(progress_interval=0.001) as bench:
+        await bench.create(key=b"a", start_revision=3, progress_notify=True)
+        for _ in range(2):
+            bench.requests.put_nowait(pb.WatchRequest(progress_request={}))
+            await asyncio.sleep(0.01)
+            await turns()
+            assert bench.responses.empty()
+            bench.apply(put(b"b"))
+        bench.requests.put_nowait(pb.WatchRequest(progress_request={}))
+        notices = {}
+        while len(notices) < 2:
+            response = await bench.next()
+            notices[response.watch_id] = response.header.revision
+        assert notices == {0: 3, -1: 3}
+
+
+@in_loop
+async def test_only_a_compaction_cancels_a_watcher_that_lags():
+    async with started() as bench:
+        await bench.create(key=b"a")
+        for _ in range(25):
+            bench.apply(put(b"a", value=bytes(1 << 20)))
+            await turns()
+        bench.apply(commands.Compact(26))
+        seen = []
+        while not (response := await bench.next()).canceled:
+            seen += revisions(response)
+        assert 16 <= len(seen) < 24
+        assert seen == list(range(2, 2 + len(seen)))
+        assert response.compact_revision == 26
+
+
+@in_loop
+async def test_watchers_share_the_encoding_even_when_they_lag(monkeypatch):
+    encoded = []
+    encode = events._encoded
+    monkeypatch.setattr(events, "_encoded", lambda *some: encoded.append(some) or encode(*some))
+    async with started() as bench:
+        for _ in range(500):
+            await bench.create(key=b"p/", range_end=b"p0", prev_kv=True)
+        for _ in range(20):
+            bench.apply(put(b"p/a", value=bytes(2000)))
+            await turns()
+        assert any(bench.watchers.lagging)
+        seen = [[] for _ in range(500)]
+        while sum(map(len, seen)) < 500 * 20:
+            response = await bench.next()
+            assert not response.canceled
+            seen[response.watch_id] += revisions(response)
+    assert seen == [list(range(2, 22))] * 500
+    assert len(encoded) == 20
+
+
+@pytest.mark.parametrize("seed", range(10))
+@in_loop
+async def test_events_and_notices_keep_their_order_at_any_pace(monkeypatch, seed):
+    """With tiny limits, watchers fall behind and catch up all the time."""
+    for name, value in {"_LAG_BYTES": 1500, "_ROOM_BYTES": 800, "AT_ONCE": 3}.items():
+        monkeypatch.setattr(watch_stream, name, value)
+    monkeypatch.setattr("ionian.serve.services.racing._TURN", -1)
+    random = Random(seed)
+    requests, written, starts, seen = [], {}, {}, {}
+
+    def check(response):
+        assert not response.canceled
+        watcher, revision = response.watch_id, response.header.revision
+        if response.created:
+            starts[watcher] = requests[watcher].start_revision or revision + 1
+            seen[watcher] = []
+        elif response.events:
+            seen[watcher] += revisions(response)
+        else:
+            for each in seen if watcher == -1 else [watcher]:
+                request = requests[each]
+                assert revision >= max(request.start_revision, starts[each] - 1)
+                due = range(max(starts[each], 2), revision + 1)
+                span = request.key, request.range_end
+                assert seen[each] == [one for one in due if covers(*span, written[one])]
+        return watcher == -1 and revision == max(written, default=0) and len(seen) == len(requests)
+
+    async with started(progress_interval=0.002) as bench:
+        for step in range(600):
+            key = random.choice([b"a", b"b", b"c"])
+            if random.random() < 0.3 or step > 590:
+                bench.apply(put(key))
+                written[bench.store.keyspace.revision] = key
+            if step % 50 == 0:
+                request = pb.WatchCreateRequest(key=key, progress_notify=True)
+                request.range_end = random.choice([b"", b"d"])
+                request.start_revision = random.choice([0, 1, len(written), len(written) + 5])
+                requests.append(request)
+                bench.requests.put_nowait(pb.WatchRequest(create_request=request))
+            if random.random() < 0.1:
+                bench.requests.put_nowait(pb.WatchRequest(progress_request={}))
+            for _ in range(random.randrange(8)):
+                await asyncio.sleep(0)
+                if step % 100 < 70 and not bench.responses.empty():
+                    check(await bench.next())
+        bench.requests.put_nowait(pb.WatchRequest(progress_request={}))
+        while not check(await bench.next()):
+            pass
+
+
+def test_a_write_costs_the_same_beside_watchers_of_other_prefixes():
+    def cost(others):
+        bench = Bench(Limits())
+        for number in range(others):
+            request = pb.WatchCreateRequest(key=b"p/%04d/" % number, range_end=b"p/%04d0" % number)
+            bench.watchers.add(Watcher(number, request, None, 2))
+        lines = lines_run(lambda: bench.apply(put(b"p/2500-and-more")))
+        assert bench.watchers.dispatched == 2, "no work is left for later"
+        return lines
+
+    assert cost(5000) == cost(1)
+
+
+def test_the_index_finds_exactly_the_ranges_that_hold_a_key():
+    keys = [bytes(key) for size in (1, 2, 3) for key in product((0, 1, 255), repeat=size)]
+    pairs = product(keys, [b"", *keys])
+    kept = [Span(start, end) for start, end in pairs if start < end or end in (b"", b"\0")]
+    Random(1).shuffle(kept)
+    spans = Spans()
+    for span in kept:
+        spans.add(span)
+    while kept:
+        for key in keys:
+            assert sorted(spans.holding(key)) == sorted(s for s in kept if covers(*s, key))
+        for _ in range(len(kept) // 2 + 1):
+            spans.remove(kept.pop())
+    assert vars(spans) == vars(Spans())

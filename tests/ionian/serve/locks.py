@@ -1,0 +1,120 @@
+"""Clients that take locks by lease while members fail, and the judge of what they saw.
+
+An answered grant or renewal is a promise: the lease lives for its TTL from the moment at which the
+request was sent. Nobody revokes a lease here, so any sign of its end before that breaks the
+promise. All processes read one monotonic clock. A promise is timed before its call and a sign after
+it, so a pause or a busy machine can hide a fault, but cannot feign one.
+"""
+
+import asyncio
+import random
+from collections import defaultdict
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import pairwise
+from time import monotonic
+
+import grpc
+from msgspec import Struct, json
+
+from ionian.serve.api import messages as pb
+
+LOCKS = ("lock/a", "lock/b")
+TTL = 1
+
+
+class Promised(Struct, tag=True):
+    lease: int
+    until: float
+    is_renewal: bool
+
+
+class Ended(Struct, tag=True):
+    lease: int
+    time: float
+
+
+class Acquired(Struct, tag=True):
+    lease: int
+    time: float
+    lock: str
+    revision: int
+
+
+class Contender:
+    """Takes a lock again and again, and keeps it until it pauses for too long."""
+
+    def __init__(self, channel, lock, file):
+        self.channel = channel
+        self.lock = lock
+        self.file = file
+
+    def note(self, fact):
+        with self.file.open("ab", buffering=0) as file:
+            file.write(json.encode(fact) + b"\n")
+
+    async def call(self, path, request, response):
+        call = self.channel.unary_unary(f"/etcdserverpb.{path}")
+        return response.FromString(await call(request.SerializeToString()))
+
+    async def run(self):
+        while True:
+            with suppress(grpc.RpcError):
+                if lease := await self.acquire():
+                    await self.hold(lease)
+            await asyncio.sleep(random.uniform(0.05, 0.2))
+
+    async def acquire(self):
+        key = self.lock.encode()
+        if (await self.call("KV/Range", pb.RangeRequest(key=key), pb.RangeResponse)).count:
+            return None
+        sent = monotonic()
+        lease = await self.call("Lease/LeaseGrant", pb.LeaseGrantRequest(TTL=TTL), pb.LeaseResponse)
+        self.note(Promised(lease.ID, sent + lease.TTL, is_renewal=False))
+        request = pb.TxnRequest(
+            compare=[{"key": key, "target": "CREATE", "create_revision": 0}],
+            success=[{"request_put": {"key": key, "lease": lease.ID}}],
+        )
+        response = await self.call("KV/Txn", request, pb.TxnResponse)
+        if not response.succeeded:
+            return None
+        self.note(Acquired(lease.ID, monotonic(), self.lock, response.header.revision))
+        return lease.ID
+
+    async def hold(self, lease):
+        while True:
+            await asyncio.sleep(random.uniform(0.5, 1.5) * TTL)  # some renewals race the expiry
+            sent = monotonic()
+            answer = await self.call("Lease/LeaseKeepAlive", pb.LeaseId(ID=lease), pb.LeaseResponse)
+            if not answer.TTL:
+                self.note(Ended(lease, monotonic()))
+                return
+            self.note(Promised(lease, sent + answer.TTL, is_renewal=True))
+
+
+@dataclass
+class Judged:
+    """How much the judge has seen."""
+
+    leases: int
+    renewals: int
+    expiries: int
+    successions: int
+
+
+def judge(root):
+    """Fail if a lease has ended early, or a lock had a second holder within a promise."""
+    facts = defaultdict(list)
+    for file in root.glob("*.locks"):
+        for fact in json.Decoder(Promised | Ended | Acquired).decode_lines(file.read_bytes()):
+            facts[type(fact)].append(fact)
+    promises = sorted(facts[Promised], key=lambda promise: promise.until)
+    until = {promise.lease: promise.until for promise in promises}
+    holders = sorted(facts[Acquired], key=lambda holder: (holder.lock, holder.revision))
+    successions = [Ended(a.lease, b.time) for a, b in pairwise(holders) if a.lock == b.lock]
+    ends = facts[Ended] + successions
+    for end in ends:
+        early = until[end.lease] - end.time
+        assert early <= 0, f"lease {end.lease:x} has ended at least {early:.3f} s early"
+    renewals = sum(promise.is_renewal for promise in promises)
+    return Judged(len(until), renewals, len({end.lease for end in ends}), len(successions))

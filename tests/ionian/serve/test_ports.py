@@ -1,0 +1,283 @@
+"""gRPC's own features, and each limit on clients. The member has small limits here."""
+
+import ctypes
+import gzip
+import socket
+import struct
+import sys
+import time
+import zlib
+from contextlib import ExitStack, contextmanager, suppress
+
+import pytest
+from h2 import events
+from h2.config import H2Configuration
+from h2.connection import H2Connection
+
+from benchmarks.serve.clusters import PATIENCE, Cluster, until
+from ionian.serve.ports import port
+from ionian.serve.services.member import Limits
+from tests.ionian.serve.clients import Client, Watch, grpc, pb, refusal
+from tests.ionian.serve.test_api import post
+
+CALLS = "ionian_open_calls"
+WATCHERS = "etcd_debugging_mvcc_watcher_total"
+UNFINISHED = "ionian_unfinished_request_bytes"
+PUT = pb.PutRequest(key=b"a").SerializeToString()
+WATCH = pb.WatchRequest(create_request={"key": b"a"}).SerializeToString()
+
+
+@contextmanager
+def member(root, **limits):
+    program = (
+        "from functools import partial; from ionian.serve.start import flags; "
+        f"flags.Limits = partial(flags.Limits, **{limits}); "
+        "from ionian.__main__ import main; main()"
+    )
+    with Cluster((sys.executable, "-c", program, "serve"), root, 1) as cluster:
+        yield cluster.nodes[0]
+        log = cluster.nodes[0].log.read_text()
+        print(log)
+        assert "Traceback" not in log
+        assert "h2corn" not in log
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    root = tmp_path_factory.mktemp("small")
+    with member(root, connections=10, calls=5, unfinished_bytes=40_000) as node:
+        yield node
+
+
+@pytest.fixture(scope="module")
+def hasty(tmp_path_factory):
+    with member(tmp_path_factory.mktemp("hasty"), patience=2, idle_seconds=3) as node:
+        yield node
+
+
+def connect(node):
+    return socket.create_connection(tuple(node.client.split(":")), PATIENCE)
+
+
+def until_closed(connection):
+    data = b""
+    with suppress(ConnectionResetError):
+        while more := connection.recv(1 << 16):
+            data += more
+    return data
+
+
+def framed(message, is_compressed=False):
+    return struct.pack(">?I", is_compressed, len(message)) + message
+
+
+class Call:
+    """One call on a connection of its own. Unlike grpcio, it does nothing by itself."""
+
+    def __init__(self, node, method, **headers):
+        self.socket = connect(node)
+        self.h2 = H2Connection(H2Configuration(header_encoding="ascii"))
+        self.h2.initiate_connection()
+        usual = {
+            ":method": "POST",
+            ":scheme": "http",
+            ":authority": node.client,
+            ":path": f"/etcdserverpb.{method}",
+            "content-type": "application/grpc",
+            "te": "trailers",
+        }
+        own = {f"grpc-{name}": value for name, value in headers.items()}
+        self.h2.send_headers(1, list((usual | own).items()))
+        self.send(b"")
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.socket.close()
+
+    def send(self, data, *, ends=False, frame_bytes=16_000):
+        for start in range(0, len(data), frame_bytes):
+            self.h2.send_data(1, data[start : start + frame_bytes])
+        if ends:
+            self.h2.end_stream(1)
+        self.socket.sendall(self.h2.data_to_send())
+
+    def status(self):
+        """Its code and its text; None if the call was dropped."""
+        while data := self.socket.recv(1 << 16):
+            for event in self.h2.receive_data(data):
+                headers = dict(getattr(event, "headers", ()))
+                if "grpc-status" in headers:
+                    return f"{headers['grpc-status']} {headers.get('grpc-message', 'OK')}"
+                if isinstance(event, events.StreamReset | events.StreamEnded):
+                    return None
+        return None
+
+
+@pytest.mark.parametrize("compression", [grpc.Compression.Gzip, grpc.Compression.Deflate])
+def test_compressed_requests(client, compression):
+    value = compression.name.encode() * 100_000
+    client.stub("Put")(pb.PutRequest(key=b"a", value=value), compression=compression)
+    assert client.Range(key=b"a").kvs[0].value == value
+
+
+@pytest.mark.parametrize(
+    ("headers", "body", "status"),
+    [
+        ({}, framed(PUT), "0 OK"),
+        ({"encoding": "gzip"}, framed(PUT), "0 OK"),
+        ({"encoding": "gzip"}, framed(gzip.compress(PUT), True), "0 OK"),
+        ({}, b"", "3 ionian: the call of Put has no request"),
+        ({}, framed(PUT)[:3], "3 ionian: the request ends within a message"),
+        ({}, framed(PUT)[:-1], "3 ionian: the request ends within a message"),
+        ({}, b"\0\xff\xff\xff\xff", "8 grpc: received message larger than max"),
+        ({"timeout": "soon"}, framed(PUT), "3 ionian: grpc-timeout must be"),
+        ({"encoding": "snappy"}, framed(PUT, True), "12 ionian: compression by 'snappy' is not"),
+        ({"encoding": "gzip"}, framed(PUT, True), "3 ionian: the request is not valid gzip"),
+        ({"encoding": "deflate"}, framed(zlib.compress(PUT)[:-1], True), "3 ionian: the request"),
+        ({"encoding": "deflate"}, framed(zlib.compress(bytes(3 << 20)), True), "8 grpc: received"),
+    ],
+    ids=lambda value: value[:20] if isinstance(value, str) else "",
+)
+def test_good_and_bad_messages_in_small_frames(node, headers, body, status):
+    with Call(node, "KV/Put", **headers) as call:
+        call.send(body, ends=True, frame_bytes=2 + len(body) // 20)
+        assert call.status().startswith(status)
+
+
+@pytest.mark.parametrize(("method", "body"), [("KV/Put", b""), ("Watch/Watch", framed(WATCH))])
+def test_the_member_keeps_a_deadline(node, method, body):
+    began = time.monotonic()
+    with Call(node, method, timeout="200m") as call:
+        call.send(body)
+        assert call.status() == "4 context deadline exceeded"
+        assert time.monotonic() - began > 0.15
+        until(lambda: node.metric(CALLS) == node.metric(WATCHERS) == 0)
+
+
+@pytest.mark.parametrize("ends", [False, True])
+def test_a_cancelled_call_ends(node, ends):
+    with Call(node, "Watch/Watch") as call:
+        call.send(framed(WATCH), ends=ends)
+        until(lambda: node.metric(WATCHERS) == 1)
+        call.h2.reset_stream(1)
+        call.send(b"")
+        until(lambda: node.metric(CALLS) == node.metric(WATCHERS) == 0)
+
+
+def test_the_limit_on_calls(node, client):
+    until(lambda: node.metric(CALLS) == 0)
+    with ExitStack() as opened:
+        for _ in range(5):
+            opened.enter_context(Watch(client)).create(key=b"a")
+        too_many = ("RESOURCE_EXHAUSTED", "etcdserver: too many requests")
+        assert refusal(client.Range, key=b"a") == too_many
+        assert post(node, "/v3/kv/range", b'{"key": "YQ=="}')[0] == 429
+        assert node.is_healthy()
+    until(lambda: node.metric(CALLS) == 0)
+    client.Range(key=b"a")
+
+
+def test_the_limit_on_unfinished_requests(node, client):
+    body = framed(pb.PutRequest(key=b"a", value=bytes(35_000)).SerializeToString())
+    with Call(node, "KV/Put") as first, Call(node, "KV/Put") as second:
+        first.send(body[:30_000])
+        until(lambda: node.metric(UNFINISHED) == 30_000)
+        second.send(body[:30_000])
+        assert second.status() == "8 etcdserver: too many requests"
+        client.Put(key=b"small")
+        first.send(body[30_000:], ends=True)
+        assert first.status() == "0 OK"
+    assert node.metric(UNFINISHED) == 0
+
+
+def test_the_limit_on_connections(node):
+    def ask(opened):
+        connection = opened.enter_context(connect(node))
+        connection.sendall(b"GET /livez HTTP/1.1\r\nHost: member\r\n\r\n")
+        return connection
+
+    with ExitStack() as opened:
+        served = [ask(opened) for _ in range(10)]
+        assert all(b"200 OK" in connection.recv(1000) for connection in served)
+        waiting = ask(opened)
+        waiting.settimeout(0.3)
+        with pytest.raises(TimeoutError):
+            waiting.recv(1000)
+        served[0].close()
+        waiting.settimeout(PATIENCE)
+        assert b"200 OK" in waiting.recv(1000)
+
+
+def test_clients_leave_descriptors_to_the_replica(monkeypatch):
+    monkeypatch.setattr(port.resource, "getrlimit", lambda _: (1024, 1024))
+    assert port.connections_per_port(Limits(), ports=2) == 448
+
+
+def test_the_limit_on_headers(node):
+    with connect(node) as connection:
+        fields = b"".join(b"X-%d: %b\r\n" % (number, b"x" * 1000) for number in range(70))
+        connection.sendall(b"GET /livez HTTP/1.1\r\nHost: member\r\n%b\r\n" % fields)
+        assert b" 431 " in connection.recv(1000)
+
+
+@pytest.mark.slow
+def test_clients_that_stop_halfway_are_dropped(hasty):
+    head = b"POST /v3/kv/put HTTP/1.1\r\nHost: member\r\nContent-Length: 2\r\n\r\n"
+    with ExitStack() as opened:
+        connections = []
+        for sent in (b"", head[:30], head + b"{", head + b"{}"):  # the last one is only idle
+            connections.append(opened.enter_context(connect(hasty)))
+            connections[-1].sendall(sent)
+        silent = opened.enter_context(Call(hasty, "KV/Put"))
+        halfway = opened.enter_context(Call(hasty, "Watch/Watch"))
+        halfway.send(framed(WATCH)[:-1])
+        assert halfway.status() == "4 ionian: the request did not arrive within 2 s"
+        assert silent.status() != "0 OK"
+        for connection in connections:
+            assert b"200 OK" not in until_closed(connection)
+        until(lambda: hasty.metric(CALLS) == hasty.metric(UNFINISHED) == 0)
+
+
+@pytest.mark.slow
+def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
+    with (
+        Client(hasty.client) as client,
+        Watch(client) as idle,
+        Call(hasty, "Watch/Watch") as paused,
+        connect(hasty) as by_json,
+    ):
+        paused.send(framed(WATCH))
+        body = b'{"create_request": {"key": "Yg=="}}'
+        head = b"POST /v3/watch HTTP/1.1\r\nHost: member\r\nContent-Length: %d\r\n\r\n"
+        by_json.sendall(head % len(body) + body)
+        idle.create(key=b"b")
+        until(lambda: hasty.metric(WATCHERS) == 3)
+        client.Put(key=b"a", value=bytes(100_000))  # beyond the window, which `Call` never renews
+        with Call(hasty, "KV/Range") as unread:
+            unread.send(framed(pb.RangeRequest(key=b"a").SerializeToString()), ends=True)
+            assert unread.status() is None
+        time.sleep(2)
+        assert hasty.metric(WATCHERS) == 3
+        client.Put(key=b"b")
+        assert idle.events(1)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="it needs Linux's filters for sockets")
+@pytest.mark.parametrize("has_event", [False, True])
+def test_a_client_whose_machine_has_vanished_is_dropped(hasty, has_event):
+    until(lambda: hasty.metric(WATCHERS) == 0)
+    with Call(hasty, "Watch/Watch") as call:
+        call.send(framed(WATCH))
+        until(lambda: hasty.metric(WATCHERS) == 1)
+        time.sleep(0.3)  # for the last acknowledgement
+        # With the filter "return 0", the test's own socket drops each packet without an answer.
+        attach_filter = 26
+        program = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))
+        pointer = struct.pack("HP", 1, ctypes.addressof(program))
+        call.socket.setsockopt(socket.SOL_SOCKET, attach_filter, pointer)
+        if has_event:
+            post(hasty, "/v3/kv/put", b'{"key": "YQ=="}')
+        until(lambda: hasty.metric(WATCHERS) == 0)

@@ -1,0 +1,29 @@
+"""A data folder that `ionian serve` wrote at 195e72b9. Revision 11 is after its snapshot."""
+
+import shutil
+from pathlib import Path
+
+from benchmarks.serve.clusters import IONIAN, Cluster
+from tests.ionian.serve.clients import EVERYTHING, Client, Watch, refusal
+
+STORED = Path(__file__).parents[1] / "data" / "stored" / "195e72b9" / "serve"
+
+
+def test_it_opens_whole(tmp_path):
+    shutil.copytree(STORED, tmp_path / "m1")
+    with Cluster(IONIAN, tmp_path, 1) as cluster, Client(cluster.nodes[0].client) as client:
+        status = client.Status()
+        assert (status.header.revision, status.dbSize) == (11, 5301)
+        assert (status.header.cluster_id, status.leader) == (156914356439312571, 0xFED0895D698887F)
+        kvs = [(kv.key, kv.value, kv.version, kv.lease) for kv in client.Range(**EVERYTHING).kvs]
+        assert kvs == [(b"a", b"last", 6, 8), (b"leased", b"", 1, 7)]
+        assert [kv.value for kv in client.Range(**EVERYTHING, revision=4).kvs] == [b"2"]
+        assert "has been compacted" in refusal(client.Range, key=b"a", revision=3)[1]
+        with Watch(client) as watch:
+            watch.create(**EVERYTHING, start_revision=4)
+            changed = b" ".join(event.kv.key for event in watch.events(9))
+        assert changed == b"a a a leased gone gone large a large"
+        assert [lease.TTL for lease in client.renew(7, 8)] == [100_000, 200_000]
+        assert [alarm.memberID for alarm in client.Alarm().alarms] == [5]
+        client.Compact(revision=client.LeaseRevoke(ID=7).header.revision)
+        assert [kv.key for kv in client.Range(**EVERYTHING).kvs] == [b"a"]
