@@ -3,15 +3,18 @@
 import shutil
 from pathlib import Path
 
-from benchmarks.serve.clusters import IONIAN, Cluster
+from benchmarks.serve.clusters import IONIAN, Cluster, until
 from tests.ionian.serve.clients import EVERYTHING, Client, Watch, refusal
+from tests.ionian.serve.test_operation import page
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "195e72b9" / "serve"
 
 
 def test_it_opens_whole(tmp_path):
     shutil.copytree(STORED, tmp_path / "m1")
-    with Cluster(IONIAN, tmp_path, 1) as cluster, Client(cluster.nodes[0].client) as client:
+    with Cluster(IONIAN, tmp_path, 0) as cluster, Client((node := cluster.add()).client) as client:
+        cluster.start(node)
+        until(lambda: page(node, "/readyz")[0] == 200)  # with its alarm, it is not healthy
         status = client.Status()
         assert (status.header.revision, status.dbSize) == (11, 5301)
         assert (status.header.cluster_id, status.leader) == (156914356439312571, 0xFED0895D698887F)

@@ -47,14 +47,14 @@ class Outbox:
             earlier = self.held.pop(message.receiver, None)
             if message.receiver in self._lingering:
                 earlier = self._lingering.pop(message.receiver)
-                if not self._lingering:
-                    self.stop_timer()
             if earlier is not None and type(message) is not AppendEntries:
                 self._send(earlier)
             if type(message) is AppendEntries and self._may_wait(message):
                 self.held[message.receiver] = message
             else:
                 self._send(message)
+        if self._timer is not None and not (self._lingering or self.held):
+            self.stop_timer()
 
     def _may_wait(self, message: AppendEntries) -> bool:
         """Whether it has no entries, and begins no round of reads."""

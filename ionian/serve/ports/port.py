@@ -1,4 +1,4 @@
-"""Runs an ASGI application at a URL. Only this module knows that the server is h2corn."""
+"""Runs an ASGI application at a URL. To replace h2corn, change only this module."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ import h2corn
 from h2corn import _lib
 from starlette.types import ASGIApp
 
+from ionian.serve.ports.departures import Departures
 from ionian.serve.ports.listening import ClientTLS, StartError
 from ionian.serve.services.member import Limits
 
@@ -45,8 +46,9 @@ async def serving(
     application: ASGIApp, listening: socket.socket, tls: ClientTLS | None, limits: Limits
 ) -> AsyncIterator[None]:
     """Serve HTTP/1.1 and HTTP/2. At the end, calls get an election timeout to finish."""
-    server = h2corn.Server(application, _config(listening, tls, limits))
-    running = asyncio.create_task(server.serve())
+    departures = Departures(application, listening.getsockname()[1])
+    server = h2corn.Server(departures, _config(listening, tls, limits))
+    tasks = [asyncio.create_task(server.serve()), asyncio.create_task(departures.run())]
     try:
         try:
             await server.wait_started()
@@ -55,8 +57,9 @@ async def serving(
             raise StartError(f"cannot serve clients: {error}{fix}") from None
         yield
     finally:
-        running.cancel()
-        await asyncio.gather(running, return_exceptions=True)
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
 
 
 def _config(listening: socket.socket, tls: ClientTLS | None, limits: Limits) -> h2corn.Config:

@@ -37,7 +37,6 @@ def member(root, **limits):
     with Cluster((sys.executable, "-c", program, "serve"), root, 1) as cluster:
         yield cluster.nodes[0]
         log = cluster.nodes[0].log.read_text()
-        print(log)
         assert "Traceback" not in log
         assert "h2corn" not in log
 
@@ -57,6 +56,14 @@ def hasty(tmp_path_factory):
 
 def connect(node):
     return socket.create_connection(tuple(node.client.split(":")), PATIENCE)
+
+
+def watch_by_json(node):
+    connection = connect(node)
+    body = b'{"create_request": {"key": "Yg=="}}'
+    head = b"POST /v3/watch HTTP/1.1\r\nHost: member\r\nContent-Length: %d\r\n\r\n"
+    connection.sendall(head % len(body) + body)
+    return connection
 
 
 def until_closed(connection):
@@ -87,7 +94,8 @@ class Call:
             "te": "trailers",
         }
         own = {f"grpc-{name}": value for name, value in headers.items()}
-        self.h2.send_headers(1, list((usual | own).items()))
+        self.headers = list((usual | own).items())
+        self.h2.send_headers(1, self.headers)
         self.send(b"")
 
     def __enter__(self):
@@ -110,7 +118,9 @@ class Call:
                 headers = dict(getattr(event, "headers", ()))
                 if "grpc-status" in headers:
                     return f"{headers['grpc-status']} {headers.get('grpc-message', 'OK')}"
-                if isinstance(event, events.StreamReset | events.StreamEnded):
+                if isinstance(
+                    event, events.StreamReset | events.StreamEnded | events.ConnectionTerminated
+                ):
                     return None
         return None
 
@@ -164,6 +174,18 @@ def test_a_cancelled_call_ends(node, ends):
         call.h2.reset_stream(1)
         call.send(b"")
         until(lambda: node.metric(CALLS) == node.metric(WATCHERS) == 0)
+
+
+@pytest.mark.parametrize(("cancelled", "status"), [(200, "0 OK"), (201, None)])
+def test_the_limit_on_cancellations(node, cancelled, status):
+    with Call(node, "KV/Put") as call:
+        until(lambda: node.metric(CALLS) == 1)
+        for _ in range(cancelled):
+            stream = call.h2.get_next_available_stream_id()
+            call.h2.send_headers(stream, call.headers)
+            call.h2.reset_stream(stream)
+        call.send(framed(PUT), ends=True)
+        assert call.status() == status
 
 
 def test_the_limit_on_calls(node, client):
@@ -246,19 +268,16 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
         Client(hasty.client) as client,
         Watch(client) as idle,
         Call(hasty, "Watch/Watch") as paused,
-        connect(hasty) as by_json,
+        watch_by_json(hasty),
     ):
         paused.send(framed(WATCH))
-        body = b'{"create_request": {"key": "Yg=="}}'
-        head = b"POST /v3/watch HTTP/1.1\r\nHost: member\r\nContent-Length: %d\r\n\r\n"
-        by_json.sendall(head % len(body) + body)
         idle.create(key=b"b")
         until(lambda: hasty.metric(WATCHERS) == 3)
         client.Put(key=b"a", value=bytes(100_000))  # beyond the window, which `Call` never renews
         with Call(hasty, "KV/Range") as unread:
             unread.send(framed(pb.RangeRequest(key=b"a").SerializeToString()), ends=True)
             assert unread.status() is None
-        time.sleep(2)
+        time.sleep(4)
         assert hasty.metric(WATCHERS) == 3
         client.Put(key=b"b")
         assert idle.events(1)
@@ -269,15 +288,16 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
 @pytest.mark.parametrize("has_event", [False, True])
 def test_a_client_whose_machine_has_vanished_is_dropped(hasty, has_event):
     until(lambda: hasty.metric(WATCHERS) == 0)
-    with Call(hasty, "Watch/Watch") as call:
+    with Call(hasty, "Watch/Watch") as call, watch_by_json(hasty) as by_json:
         call.send(framed(WATCH))
-        until(lambda: hasty.metric(WATCHERS) == 1)
+        until(lambda: hasty.metric(WATCHERS) == 2)
         time.sleep(0.3)  # for the last acknowledgement
         # With the filter "return 0", the test's own socket drops each packet without an answer.
         attach_filter = 26
         program = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))
         pointer = struct.pack("HP", 1, ctypes.addressof(program))
-        call.socket.setsockopt(socket.SOL_SOCKET, attach_filter, pointer)
+        for connection in (call.socket, by_json):
+            connection.setsockopt(socket.SOL_SOCKET, attach_filter, pointer)
         if has_event:
             post(hasty, "/v3/kv/put", b'{"key": "YQ=="}')
         until(lambda: hasty.metric(WATCHERS) == 0)
