@@ -1,6 +1,7 @@
 """The benchmark of `ionian serve` runs, and each row has a figure for both servers."""
 
 import re
+import shutil
 import sys
 
 import pytest
@@ -10,6 +11,7 @@ from tests.ionian.serve.clients import needs_etcd
 
 
 @needs_etcd
+@pytest.mark.skipif(not shutil.which("h2load"), reason="on Debian: apt-get install nghttp2-client")
 @pytest.mark.long
 def test_a_quick_run():
     section = call([sys.executable, "-m", "benchmarks.serve", "--quick"], limit=600).partition(

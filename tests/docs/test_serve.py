@@ -12,10 +12,10 @@ import trustme
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment
 from ionian.cli.main import run
 from tests.docs.pages import DOCS
-from tests.ionian.serve.clients import needs_etcd
+from tests.ionian.serve.clients import etcdctl, needs_etcd
 
 PAGE = (DOCS / "serve.md").read_text(encoding="utf-8")
-FIRST_STEPS, REAL_MEMBER = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
+FIRST_STEPS, REAL_MEMBER, BACKUP = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 
 
 @needs_etcd
@@ -26,7 +26,7 @@ FIRST_STEPS, REAL_MEMBER = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 def test_the_first_steps(tmp_path):
     with Cluster(IONIAN, tmp_path, 1) as cluster:
         (node,) = cluster.nodes
-        script = FIRST_STEPS.replace("127.0.0.1:2381", node.http)
+        script = FIRST_STEPS.replace("127.0.0.1:2379", node.client)
         settings = environment() | {
             "ETCDCTL_ENDPOINTS": node.client,
             "ETCDCTL_DIAL_TIMEOUT": "60s",
@@ -37,6 +37,19 @@ def test_the_first_steps(tmp_path):
         ).splitlines()
     assert (token, done) == ("2", "OK")
     assert json.loads(found)["kvs"][0]["value"] == "Ymx1ZQ=="
+
+
+@needs_etcd
+@pytest.mark.slow
+def test_a_backup_is_restored(tmp_path, monkeypatch):
+    save, restore = map(shlex.split, BACKUP.splitlines())
+    monkeypatch.chdir(tmp_path)
+    with Cluster(IONIAN, tmp_path, 1) as old:
+        etcdctl(old.nodes[0].client, "put", "color", "blue")
+        assert "Snapshot saved" in etcdctl(old.nodes[0].client, *save[1:])
+    shutil.rmtree("m1")
+    with Cluster(IONIAN, tmp_path, 1, *restore[2:]) as new:
+        assert etcdctl(new.nodes[0].client, "get", "color") == "color\nblue\n"
 
 
 def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):

@@ -7,6 +7,7 @@ and its connection until the next events, which may never come. The system knows
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from time import thread_time
@@ -38,11 +39,11 @@ class Departures:
         self._awaited: set[_Client] = set()
         self._pause = _PAUSE
 
-    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+    def __call__(self, scope: Scope, receive: Receive, send: Send) -> Awaitable[None]:
         """Serve one request."""
         if scope["http_version"] != "2":
             receive = self._noticing(_Client(scope["client"]), receive)
-        await self._application(scope, receive, send)
+        return self._application(scope, receive, send)
 
     def _noticing(self, client: _Client, receive: Receive) -> Receive:
         has_more = True

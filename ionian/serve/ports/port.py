@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 import resource
 import socket
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Coroutine, Sequence
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
 from dataclasses import replace
 
 import h2corn
@@ -14,8 +14,10 @@ from h2corn import _lib
 from starlette.types import ASGIApp
 
 from ionian.serve.ports.departures import Departures
-from ionian.serve.ports.listening import ClientTLS, StartError
+from ionian.serve.ports.listening import ClientTLS
+from ionian.serve.ports.tls import DESCRIPTORS, Front
 from ionian.serve.services.member import Limits
+from ionian.serve.services.urls import Url
 
 _ENDLESS_PATHS = (
     "/etcdserverpb.Watch/Watch",
@@ -33,12 +35,13 @@ _WINDOW_BYTES = 4 << 20
 _lib.emit_banner = lambda config, tls: None  # noqa: ARG005  # no option turns it off
 
 
-def connections_per_port(limits: Limits, ports: int) -> int:
+def connections_per_port(limits: Limits, urls: Sequence[Url]) -> int:
     """The limit, or a port's share of the files that the process may open."""
     descriptors, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     if descriptors == resource.RLIM_INFINITY:
         return limits.connections
-    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // ports), 1)
+    shares = sum(DESCRIPTORS if url.is_secure else 1 for url in urls)
+    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // shares), 1)
 
 
 @asynccontextmanager
@@ -47,24 +50,30 @@ async def serving(
 ) -> AsyncIterator[None]:
     """Serve HTTP/1.1 and HTTP/2. At the end, calls get an election timeout to finish."""
     departures = Departures(application, listening.getsockname()[1])
-    server = h2corn.Server(departures, _config(listening, tls, limits))
-    tasks = [asyncio.create_task(server.serve()), asyncio.create_task(departures.run())]
-    try:
-        try:
+    with ExitStack() as opened:
+        async with AsyncExitStack() as running:
+            config = _config(listening, limits)
+            if tls is not None:
+                front = Front(tls, limits, opened)
+                config = _config(front.private, limits)
+                config = replace(config, proxy_protocol="v1", forwarded_allow_ips=("*",))
+                _start(front.run(listening), running)
+            server = h2corn.Server(departures, config)
+            _start(departures.run(), running)
+            _start(server.serve(), running)
             await server.wait_started()
-        except (OSError, ValueError) as error:
-            fix = "" if tls is None else "; check --cert-file, --key-file and --trusted-ca-file"
-            raise StartError(f"cannot serve clients: {error}{fix}") from None
-        yield
-    finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+            yield
 
 
-def _config(listening: socket.socket, tls: ClientTLS | None, limits: Limits) -> h2corn.Config:
+def _start(work: Coroutine[object, None, None], running: AsyncExitStack) -> None:
+    task = asyncio.create_task(work)
+    running.push_async_callback(asyncio.wait, [task])
+    running.callback(task.cancel)
+
+
+def _config(listening: socket.socket, limits: Limits) -> h2corn.Config:
     patience = limits.patience
-    config = h2corn.Config(
+    return h2corn.Config(
         bind=(f"fd://{listening.fileno()}",),
         grpc=True,
         lifespan="off",
@@ -85,15 +94,6 @@ def _config(listening: socket.socket, tls: ClientTLS | None, limits: Limits) -> 
         h2_timeout_write=patience,
         timeout_keep_alive=limits.idle_seconds,
         timeout_graceful_shutdown=limits.election_timeout,
-    )
-    if tls is None:
-        return config
-    return replace(
-        config,
-        certfile=tls.certificate,
-        keyfile=tls.key,
-        ca_certs=tls.authority,
-        cert_reqs="none" if tls.authority is None else "required",
     )
 
 

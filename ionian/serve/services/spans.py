@@ -28,7 +28,7 @@ class Span(NamedTuple):
         highest = end[:-1]
         if end[-1]:
             highest = (highest + bytes([end[-1] - 1])).ljust(len(start), b"\xff")
-        return commonprefix([start, highest])  # noqa: RUF071  # these are no paths
+        return commonprefix([start, highest]) or b""  # noqa: RUF071  # these are no paths
 
 
 class Spans:

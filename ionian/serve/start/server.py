@@ -100,7 +100,7 @@ class _Server:
         """Take the ports for clients. A port that is in use should fail before any file exists."""
         config = self._config
         applications = self._applications()
-        connections = port.connections_per_port(config.limits, len(applications))
+        connections = port.connections_per_port(config.limits, [url for url, _ in applications])
         limits = replace(config.limits, connections=connections)
         for url, application in applications:
             listening = opened.enter_context(bound(url, limits.patience))

@@ -2,8 +2,11 @@
 
 import ctypes
 import gzip
+import shutil
 import socket
+import ssl
 import struct
+import subprocess
 import sys
 import time
 import zlib
@@ -17,6 +20,7 @@ from h2.connection import H2Connection
 from benchmarks.serve.clusters import PATIENCE, Cluster, until
 from ionian.serve.ports import port
 from ionian.serve.services.member import Limits
+from ionian.serve.services.urls import Url
 from tests.ionian.serve.clients import Client, Watch, grpc, pb, refusal
 from tests.ionian.serve.test_api import post
 
@@ -28,15 +32,21 @@ WATCH = pb.WatchRequest(create_request={"key": b"a"}).SerializeToString()
 
 
 @contextmanager
-def member(root, **limits):
+def member(root, tls=(), **limits):
     program = (
         "from functools import partial; from ionian.serve.start import flags; "
         f"flags.Limits = partial(flags.Limits, **{limits}); "
         "from ionian.__main__ import main; main()"
     )
-    with Cluster((sys.executable, "-c", program, "serve"), root, 1) as cluster:
-        yield cluster.nodes[0]
-        log = cluster.nodes[0].log.read_text()
+    with Cluster((sys.executable, "-c", program, "serve"), root, 0, *tls) as cluster:
+        node = cluster.add()
+        scheme = "https" if tls else "http"
+        cluster.start(node, f"--listen-client-urls={scheme}://{node.client}", "--insecure")
+        until(node.is_healthy)
+        yield node
+        node.process.terminate()
+        assert node.process.wait(PATIENCE) == 0
+        log = node.log.read_text()
         assert "Traceback" not in log
         assert "h2corn" not in log
 
@@ -58,8 +68,7 @@ def connect(node):
     return socket.create_connection(tuple(node.client.split(":")), PATIENCE)
 
 
-def watch_by_json(node):
-    connection = connect(node)
+def watch_by_json(connection):
     body = b'{"create_request": {"key": "Yg=="}}'
     head = b"POST /v3/watch HTTP/1.1\r\nHost: member\r\nContent-Length: %d\r\n\r\n"
     connection.sendall(head % len(body) + body)
@@ -176,8 +185,10 @@ def test_a_cancelled_call_ends(node, ends):
         until(lambda: node.metric(CALLS) == node.metric(WATCHERS) == 0)
 
 
-@pytest.mark.parametrize(("cancelled", "status"), [(200, "0 OK"), (201, None)])
+@pytest.mark.parametrize(("cancelled", "status"), [(200, "0 OK"), (401, None)])
 def test_the_limit_on_cancellations(node, cancelled, status):
+    """The period of the count may end amid the test, but only once."""
+    until(lambda: node.metric(CALLS) == 0)
     with Call(node, "KV/Put") as call:
         until(lambda: node.metric(CALLS) == 1)
         for _ in range(cancelled):
@@ -234,7 +245,8 @@ def test_the_limit_on_connections(node):
 
 def test_clients_leave_descriptors_to_the_replica(monkeypatch):
     monkeypatch.setattr(port.resource, "getrlimit", lambda _: (1024, 1024))
-    assert port.connections_per_port(Limits(), ports=2) == 448
+    urls = [Url.parse("http://127.0.0.1:1"), Url.parse("https://127.0.0.1:2")]
+    assert port.connections_per_port(Limits(), urls) == (1024 - 128) // (1 + 3)
 
 
 def test_the_limit_on_headers(node):
@@ -268,7 +280,7 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
         Client(hasty.client) as client,
         Watch(client) as idle,
         Call(hasty, "Watch/Watch") as paused,
-        watch_by_json(hasty),
+        watch_by_json(connect(hasty)),
     ):
         paused.send(framed(WATCH))
         idle.create(key=b"b")
@@ -288,7 +300,7 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
 @pytest.mark.parametrize("has_event", [False, True])
 def test_a_client_whose_machine_has_vanished_is_dropped(hasty, has_event):
     until(lambda: hasty.metric(WATCHERS) == 0)
-    with Call(hasty, "Watch/Watch") as call, watch_by_json(hasty) as by_json:
+    with Call(hasty, "Watch/Watch") as call, watch_by_json(connect(hasty)) as by_json:
         call.send(framed(WATCH))
         until(lambda: hasty.metric(WATCHERS) == 2)
         time.sleep(0.3)  # for the last acknowledgement
@@ -301,3 +313,53 @@ def test_a_client_whose_machine_has_vanished_is_dropped(hasty, has_event):
         if has_event:
             post(hasty, "/v3/kv/put", b'{"key": "YQ=="}')
         until(lambda: hasty.metric(WATCHERS) == 0)
+
+
+CERTIFICATES = """
+key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
+openssl req -x509 $key -keyout own.key -out own.pem -subj /CN=a -addext subjectAltName=IP:127.0.0.1
+openssl req $key -keyout bare.key -out bare.csr -subj /CN=b
+openssl x509 -req -in bare.csr -CA own.pem -CAkey own.key -CAcreateserial -out bare.pem
+"""
+"""One is its own authority. The other has no extensions, and before OpenSSL 3.2 version 1."""
+
+
+@pytest.fixture(scope="module")
+def secure(tmp_path_factory):
+    if not shutil.which("openssl"):
+        pytest.skip("openssl is missing; on Debian: apt-get install openssl")
+    root = tmp_path_factory.mktemp("secure")
+    subprocess.run(["sh", "-ec", CERTIFICATES], cwd=root, check=True)
+    tls = ("--cert-file=own.pem", "--key-file=own.key", "--trusted-ca-file=own.pem")
+    with member(root, tls, connections=3, patience=5) as node:
+        yield node
+
+
+def connect_securely(node):
+    root = node.log.parent
+    context = ssl.create_default_context(cafile=root / "own.pem")
+    context.load_cert_chain(root / "own.pem", root / "own.key")
+    return context.wrap_socket(connect(node), server_hostname="127.0.0.1")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["own", "bare"])
+def test_certificates_as_openssl_makes_them(secure, name):
+    files = [secure.log.with_name(file) for file in ("own.pem", f"{name}.key", f"{name}.pem")]
+    credentials = grpc.ssl_channel_credentials(*(file.read_bytes() for file in files))
+    value = bytes(range(251)) * 5000
+    with Client(secure.client, credentials) as client:
+        client.Put(key=b"a", value=value)
+        assert client.Range(key=b"a").kvs[0].value == value
+
+
+@pytest.mark.slow
+def test_the_limits_hold_behind_tls(secure):
+    with watch_by_json(connect_securely(secure)):
+        until(lambda: secure.metric(WATCHERS) == 1)
+        began = time.monotonic()
+        with connect(secure) as silent, connect(secure), connect_securely(secure):
+            assert time.monotonic() - began > 4, "the fourth waits until a silent one is dropped"
+            assert until_closed(silent) == b""
+        assert secure.metric(WATCHERS) == 1
+    until(lambda: secure.metric(WATCHERS) == 0)
