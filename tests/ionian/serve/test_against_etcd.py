@@ -448,7 +448,7 @@ def test_fragments(pair):
 
 
 def life_of_a_second_member(program, root):
-    """The responses while a learner is added, moved, started, promoted and removed."""
+    """The responses while a learner joins, is promoted and is removed. Then the first moves."""
     responses = []
 
     def call(node, name, **fields):
@@ -467,9 +467,7 @@ def life_of_a_second_member(program, root):
         first_id = call(first, "MemberList").members[0].ID
         call(first, "MoveLeader", targetID=first_id)
         added = call(first, "MemberAdd", peerURLs=[f"http://{second.peer}"], isLearner=True)
-        second.peer = cluster.add().peer
-        call(first, "MemberUpdate", ID=added.member.ID, peerURLs=[f"http://{second.peer}"])
-        both = ",".join(f"{node.name}=http://{node.peer}" for node in (first, second))
+        both = ",".join(f"{node.name}=http://{node.peer}" for node in cluster.nodes)
         cluster.start(second, f"--initial-cluster={both}", "--initial-cluster-state=existing")
         until(second.is_healthy)
         with wire.Client(first.client) as client:
@@ -477,6 +475,7 @@ def life_of_a_second_member(program, root):
         call(second, "Status")
         call(first, "MemberPromote", ID=added.member.ID)
         call(first, "MemberRemove", ID=added.member.ID)
+        call(first, "MemberUpdate", ID=first_id, peerURLs=[f"http://{second.peer}"])
     return responses
 
 

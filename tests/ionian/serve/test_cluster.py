@@ -6,6 +6,7 @@ import shutil
 import signal
 import time
 from contextlib import ExitStack
+from dataclasses import replace
 
 import pytest
 
@@ -151,7 +152,10 @@ def test_members_are_replaced_added_and_promoted(cluster):
     assert not lost.status().get("isLearner")
 
     learner = cluster.add()
-    new, flags = add(learner, "--learner")
+    mistyped = replace(learner, peer=learner.http)
+    new, flags = add(mistyped, "--learner")
+    etcdctl(endpoints(cluster), "member", "update", new, f"--peer-urls=http://{learner.peer}")
+    flags = [flag.replace(mistyped.peer, learner.peer) for flag in flags]
     assert "in sync with leader" in etcdctl(endpoints(cluster), "member", "promote", new, status=1)
     cluster.start(learner, *flags)
     until(learner.is_healthy)
