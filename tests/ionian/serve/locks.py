@@ -11,7 +11,6 @@ import random
 from collections import defaultdict
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import pairwise
 from time import monotonic
 
 import grpc
@@ -36,6 +35,12 @@ class Ended(Struct, tag=True):
 
 class Acquired(Struct, tag=True):
     lease: int
+    time: float
+    lock: str
+    revision: int
+
+
+class Free(Struct, tag=True):
     time: float
     lock: str
     revision: int
@@ -66,8 +71,10 @@ class Contender:
 
     async def acquire(self):
         key = self.lock.encode()
-        if (await self.call("KV/Range", pb.RangeRequest(key=key), pb.RangeResponse)).count:
+        found = await self.call("KV/Range", pb.RangeRequest(key=key), pb.RangeResponse)
+        if found.count:
             return None
+        self.note(Free(monotonic(), self.lock, found.header.revision))
         sent = monotonic()
         lease = await self.call("Lease/LeaseGrant", pb.LeaseGrantRequest(TTL=TTL), pb.LeaseResponse)
         self.note(Promised(lease.ID, sent + lease.TTL, is_renewal=False))
@@ -83,7 +90,7 @@ class Contender:
 
     async def hold(self, lease):
         while True:
-            await asyncio.sleep(random.uniform(0.5, 1.5) * TTL)  # some renewals race the expiry
+            await asyncio.sleep(random.uniform(0.3, 1.5) * TTL)  # some renewals race the expiry
             sent = monotonic()
             answer = await self.call("Lease/LeaseKeepAlive", pb.LeaseId(ID=lease), pb.LeaseResponse)
             if not answer.TTL:
@@ -100,21 +107,38 @@ class Judged:
     renewals: int
     expiries: int
     successions: int
+    margin: float | None
+    """The least seconds from the end of a promise to a sign. A smaller error would be missed."""
 
 
 def judge(root):
     """Fail if a lease has ended early, or a lock had a second holder within a promise."""
     facts = defaultdict(list)
     for file in root.glob("*.locks"):
-        for fact in json.Decoder(Promised | Ended | Acquired).decode_lines(file.read_bytes()):
+        for fact in json.Decoder(Promised | Ended | Acquired | Free).decode_lines(
+            file.read_bytes()
+        ):
             facts[type(fact)].append(fact)
     promises = sorted(facts[Promised], key=lambda promise: promise.until)
     until = {promise.lease: promise.until for promise in promises}
-    holders = sorted(facts[Acquired], key=lambda holder: (holder.lock, holder.revision))
-    successions = [Ended(a.lease, b.time) for a, b in pairwise(holders) if a.lock == b.lock]
-    ends = facts[Ended] + successions
+    ends = facts[Ended]
+    holders = {}
+    successions = 0
+    for fact in sorted(facts[Acquired] + facts[Free], key=lambda fact: fact.revision):
+        if fact.lock in holders:
+            ends.append(Ended(holders[fact.lock], fact.time))
+        if isinstance(fact, Acquired):
+            successions += fact.lock in holders
+            holders[fact.lock] = fact.lease
     for end in ends:
         early = until[end.lease] - end.time
         assert early <= 0, f"lease {end.lease:x} has ended at least {early:.3f} s early"
+    margins = [end.time - until[end.lease] for end in ends]
     renewals = sum(promise.is_renewal for promise in promises)
-    return Judged(len(until), renewals, len({end.lease for end in ends}), len(successions))
+    return Judged(
+        len(until),
+        renewals,
+        len({end.lease for end in ends}),
+        successions,
+        min(margins, default=None),
+    )

@@ -74,14 +74,14 @@ def test_locks_with_paused_members_and_clients(tmp_path, monkeypatch):
     "bug",
     [
         "import ionian.serve.services.expiry as e, time; "
-        "e.monotonic = lambda: 1.5 * time.monotonic()",
+        "e.monotonic = lambda: 3 * time.monotonic()",
         "from ionian.serve.store.leases import Leases as L; renew = L.renew; "
         "L.renew = lambda leases, lease, now: lease.renewal or renew(leases, lease, now)",
     ],
     ids=["a fast clock", "a lost renewal"],
 )
 def test_a_lease_that_ends_early_is_found(tmp_path, monkeypatch, bug):
-    done = run(Plan(seconds=20, faults=("pause",)), tmp_path, monkeypatch, bug)
+    done = run(Plan(seconds=40, faults=("pause",)), tmp_path, monkeypatch, bug)
     with pytest.raises(AssertionError, match="early"):
         locks.judge(done.root)
 

@@ -9,6 +9,7 @@ from impl.simulation import simulation
 from impl.simulation.machines import Reply, decode
 from ionian.cli.main import run
 from ionian.serve.api import messages as pb
+from ionian.serve.services.racing import Turn
 from ionian.serve.services.watchers import Watcher, Watchers
 from ionian.serve.store import commands
 from ionian.serve.store.store import Store
@@ -32,7 +33,8 @@ class Register:
     def notice(self):
         self.watchers.notice(self.store)
         while self.watchers._backlog:
-            list(self.watchers._dispatch(self.watchers._backlog.popleft()))
+            work = self.watchers._dispatch(self.watchers._backlog.popleft(), Turn())
+            list(work.__await__())  # its pauses need no event loop
 
     def get(self, key):
         found = pb.RangeResponse.FromString(self.store.range(pb.RangeRequest(key=key.encode())))
