@@ -75,12 +75,14 @@ def watch_by_json(connection):
     return connection
 
 
-def until_closed(connection):
-    data = b""
+def chunks(connection):
     with suppress(ConnectionResetError):
-        while more := connection.recv(1 << 16):
-            data += more
-    return data
+        while data := connection.recv(1 << 16):
+            yield data
+
+
+def until_closed(connection):
+    return b"".join(chunks(connection))
 
 
 def framed(message, is_compressed=False):
@@ -122,7 +124,7 @@ class Call:
 
     def status(self):
         """Its code and its text; None if the call was dropped."""
-        while data := self.socket.recv(1 << 16):
+        for data in chunks(self.socket):
             for event in self.h2.receive_data(data):
                 headers = dict(getattr(event, "headers", ()))
                 if "grpc-status" in headers:
@@ -197,6 +199,7 @@ def test_the_limit_on_cancellations(node, cancelled, status):
             call.h2.reset_stream(stream)
         call.send(framed(PUT), ends=True)
         assert call.status() == status
+    until(lambda: node.metric(CALLS) == 0)
 
 
 def test_the_limit_on_calls(node, client):
