@@ -71,7 +71,7 @@ class Fairness:
 
     def __init__(self, protocol: Protocol, without: tuple[str, ...] = ()) -> None:
         self.protocol = protocol
-        written = _read_entries(protocol)
+        written = read_entries(protocol)
         _check_unfair(protocol, written, without)
         self.entries = list(_switched_on(protocol, written))
         conditions = [
@@ -153,7 +153,7 @@ def _switched_on(protocol: Protocol, entries: list[Entry]) -> Iterator[Entry]:
             yield Entry(parts, entry.types, entry.strong)
 
 
-def _read_entries(protocol: Protocol) -> list[Entry]:
+def read_entries(protocol: Protocol | type[Protocol]) -> list[Entry]:
     """The entries of both lists. Raises SpecError for one that is wrong."""
     found: list[Entry] = []
     for name, strong in (("weakly_fair", False), ("strongly_fair", True)):
@@ -172,9 +172,10 @@ def _read_entries(protocol: Protocol) -> list[Entry]:
 class _EntryReader:
     """Reads the text of one entry."""
 
-    def __init__(self, protocol: Protocol, text: str) -> None:
+    def __init__(self, protocol: Protocol | type[Protocol], text: str) -> None:
         self.text, self.place = text, protocol.ir.place
-        self.actions = {a.name: a for a in reading_of(type(protocol)).whole.actions}
+        spec = protocol if isinstance(protocol, type) else type(protocol)
+        self.actions = {a.name: a for a in reading_of(spec).whole.actions}
 
     def read(self, strong: bool) -> Entry:
         parts = tuple(map(self._part, re.split(r"\s+or\s+", self.text)))

@@ -101,8 +101,10 @@ def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
 
 
 def _lemmas(spec: type[Protocol]) -> set[tuple[str, ir.Place]]:
-    """The place tells a lemma from one that it replaces."""
-    return {(p.name, p.place) for p in spec.ir.properties if p.topic}
+    """Stages count as lemmas. The place tells a lemma from one that it replaces."""
+    methods = reading_of(spec).methods.items()
+    stages = {(name, method.place) for name, method in methods if method.kind == "stage"}
+    return stages | {(p.name, p.place) for p in spec.ir.properties if p.topic}
 
 
 def _protocol_of(owner: type, classes: list[type[Protocol]]) -> type[Protocol]:

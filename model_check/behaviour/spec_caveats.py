@@ -9,16 +9,19 @@ from model_check.behaviour.no_effect import declared_in_vain
 from model_check.behaviour.redefined import redefinitions, replaced_helpers, replaced_methods
 from model_check.behaviour.switches import left_out_properties, switches_off
 from spec.language import Protocol, ir
+from spec.language.live.reading import reading_of
 
 
 def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
     """The caveats of a protocol at its scope. None of them rules out a green verdict."""
     spec = type(protocol)
     changed = redefinitions(spec)
+    theorems = [theorem.name for theorem in reading_of(spec).theorems]
     return (
         *removed_rules(spec, protocol.without),
         *(() if changed is None else (changed.caveat(f"not {changed.spec.__name__} itself"),)),
         *class_caveats(spec, protocol.ir),
+        *naming("skipped", "theorems not checked", theorems, "run ionian check --progress"),
         *switches_off(protocol),
         *left_out_properties(spec.ir, protocol.ir),
     )

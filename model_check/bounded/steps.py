@@ -224,7 +224,7 @@ class Encoder:
             before = self.circuit.any_of((before, x))
         return found
 
-    def _choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
+    def choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
         """A fresh choice among the elements of a parameter's domain."""
         if isinstance(parameter.domain, ir.TypeDomain):
             # Choose each entry of a map by itself. A literal for each map would be far too many.
@@ -254,7 +254,7 @@ class Encoder:
         executor = Executor(self.algebra, {})
         valid: list[Literal] = []
         choices = [
-            self._choice(executor, parameter, valid)
+            self.choice(executor, parameter, valid)
             for parameter in self.protocol.ir.init.parameters
         ]
         valid += [self.circuit.any_of(choice.made) for choice in choices]
@@ -324,7 +324,7 @@ class Encoder:
             key = (kind, used.get(kind, 0))
             used[kind] = key[1] + 1
             if key not in pool:
-                pool[key] = self._choice(executor, parameter, valid)
+                pool[key] = self.choice(executor, parameter, valid)
                 if not isinstance(parameter.domain, ir.SetDomain):
                     valid.append(self.circuit.any_of(pool[key].made))
             executor.path = (*executor.path, self.circuit.any_of(pool[key].made))

@@ -45,6 +45,7 @@ Also in this folder:
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
 - `dropping.py`: the actions and switches that a variant leaves out.
+- `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.
 - `source.py`, `errors.py`: places and errors.
 """
@@ -54,6 +55,7 @@ from spec.language.configurations import configuration
 from spec.language.context import Scope
 from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
 from spec.language.ladder import Rung
+from spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
 from spec.language.protocol import (
     Protocol,
     State,
@@ -153,5 +155,6 @@ __all__ = [
     "refines",
     "require",
     "subsets",
+"meanwhile","progress","rises","stage","steps_of",
     "witness",
 ]

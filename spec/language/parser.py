@@ -27,7 +27,7 @@ from spec.language.enabling import Enabling
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
 from spec.language.live.functions import Definition, read_function
-from spec.language.live.marks import KINDS, PROPERTY_KINDS
+from spec.language.live.marks import KINDS, MARKED_HELPERS, PROPERTY_KINDS
 from spec.language.live.members import Declaration, Members
 from spec.language.live.reading import Reading
 from spec.language.live.snapshots import Snapshot, is_fixed
@@ -89,6 +89,8 @@ class Definitions:
         self._actions: dict[Definition, ir.Action] = {}
         self.enabling: set[str] = set()
         """The names of the helpers that stand for `enabled`."""
+        self.theorems: list[ir.Property] = []
+        """The methods marked `@progress`."""
 
     @contextmanager
     def noting(self) -> Iterator[None]:
@@ -187,7 +189,7 @@ class Definitions:
             )
             source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, instead))
         method = self.methods[name]
-        if method.kind:
+        if method.kind not in ("", *MARKED_HELPERS):
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
             source.error(
                 node,
@@ -204,6 +206,11 @@ class Definitions:
         if function not in self.functions:
             self.functions[function] = read_function(function, self._free_name(function.__name__))
         return self._helper(self.functions[function], method=False)
+
+    def helpers(self) -> dict[str, ir.Helper]:
+        """The parsed methods that return a value."""
+        parsed = {name: self._parsed.get(method) for name, method in self.methods.items()}
+        return {name: found for name, found in parsed.items() if isinstance(found, ir.Helper)}
 
     def unused(self) -> set[str]:
         """The functions of mixins that nothing has called."""
@@ -332,7 +339,8 @@ def read_protocol(cls: type, base: type) -> Reading:
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
     functions = list(definitions.functions.values())
     snapshots = tuple(definitions.snapshots.values())
-    return Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
+    reading = Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
+    return replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
@@ -372,7 +380,10 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
                     properties.append(_temporal(definitions, method.source, method.tree, kind))
                 case kind if kind in PROPERTY_KINDS:
                     properties.append(_property(definitions, method))
-                case "" if name in definitions.members.roots:
+                case "progress":
+                    theorem = _temporal(definitions, method.source, method.tree, "progress")
+                    definitions.theorems.append(theorem)
+                case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
                     definitions.method(method.source, method.tree, name)
     if definitions.errors:
         raise SpecError.of(definitions.errors)
@@ -770,7 +781,8 @@ def _temporal(
     definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str
 ) -> ir.Property:
     check_signature(source, tree)
-    wanted = "tuple[bool, bool]" if kind == "leads_to" else "bool"
+    is_pair = kind in ("leads_to", "progress")
+    wanted = "tuple[bool, bool]" if is_pair else "bool"
     if tree.returns is not None and ast.unparse(tree.returns) != wanted:
         source.error(
             tree.returns,
@@ -781,11 +793,12 @@ def _temporal(
     parameters = []
     for argument in tree.args.args[1:]:
         type_, domain = _parameter_type(source, _annotation(source, argument))
-        if not isinstance(domain, ir.SortDomain):
+        is_quorum = kind == "progress" and isinstance(domain, ir.QuorumDomain)
+        if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
             source.error(
                 argument,
                 f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
-                "use a sort, an enumeration or bool",
+                f"use a sort, {'a quorum, ' * (kind == 'progress')}an enumeration or bool",
             )
         parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
 
@@ -795,7 +808,7 @@ def _temporal(
                 statements, BOOL, tree, is_tested=True
             )
 
-    premise = condition(_side(source, tree, 0)) if kind == "leads_to" else None
+    premise = condition(_side(source, tree, 0)) if is_pair else None
     body = condition(tree.body if premise is None else _side(source, tree, 1))
     return ir.Property(
         tree.name,

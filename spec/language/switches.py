@@ -46,6 +46,13 @@ def init_with(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.Action:
     return init
 
 
+def at_switches(constants: Mapping[str, int], expr: ir.Expr) -> ir.Expr:
+    """An expression from outside a protocol's IR, with the switches among these constants set."""
+    values = {name: value for name, value in constants.items() if isinstance(value, bool)}
+    found: ir.Expr = _Setter(values).visit(expr)
+    return found
+
+
 def without_switches(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
     """The IR in which these switches are off for good. The others stay switches."""
     found = _with_values(protocol, dict.fromkeys(names, False))

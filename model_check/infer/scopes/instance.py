@@ -53,8 +53,8 @@ class _RecordingEncoder(Encoder):
         super().__init__(protocol, MOST_MEMBERS)
         self.options: list[Options] = []
 
-    def _choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
-        choice = super()._choice(evaluator, parameter, valid)
+    def choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
+        choice = super().choice(evaluator, parameter, valid)
         offered = [x for x, _ in evaluator.domain(parameter.domain) if x != FALSE]
         self.options.append(Options(choice.made, offered))
         return choice

@@ -23,7 +23,10 @@ PROPERTY_KINDS = (
     "lemma",
 )
 KINDS = ("action", "refines", *PROPERTY_KINDS, "lane")
-"""The names of the decorators."""
+"""The names of the decorators whose methods are in the IR."""
+MARKED_HELPERS = ("steps_of", "stage", "meanwhile")
+PROGRESS_KINDS = ("progress", *MARKED_HELPERS)
+"""The names of the decorators in `progress_marks.py`."""
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from spec.language import ir
 from spec.language.errors import SpecError
 from spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
 from spec.language.live.functions import Definition, names_of, read_function
-from spec.language.live.marks import KINDS, Mark, is_generated, mark_of, mark_within
+from spec.language.live.marks import KINDS, MARKED_HELPERS, Mark, is_generated, mark_of, mark_within
 from spec.language.source import ClassText, Source, class_text, find_class_text
 
 _INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
@@ -273,6 +273,10 @@ def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     if not tree.decorator_list:
         return
     last = tree.decorator_list[-1]
+    written = text.source.original_name(last)
+    if written in MARKED_HELPERS and isinstance(vars(text.cls).get(tree.name), Mark):
+        needed = "action" if written == "steps_of" else "theorem"
+        text.source.error(last, f"`@{written}` names no {needed}", f"write @{written}({needed})")
     known = (
         mark_of(vars(text.cls).get(tree.name)) or _kind_of(text.source, last) or tree.name == "init"
     )

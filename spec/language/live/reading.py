@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from spec.language import ir
@@ -31,6 +31,10 @@ class Reading:
     snapshots: tuple[Snapshot, ...] = ()
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
+    helpers: dict[str, ir.Helper] = field(default_factory=dict)
+    """The methods that return a value, also those that only a proof of progress uses."""
+    theorems: tuple[ir.Property, ...] = ()
+    """The methods marked `@progress`."""
 
     def definitions(self) -> Iterator[Definition]:
         """All functions that were read."""

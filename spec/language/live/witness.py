@@ -14,7 +14,7 @@ from spec.language import ir
 from spec.language.errors import SpecError
 from spec.language.live.bytecode import is_compiled_from, refuse_stale_bytecode
 from spec.language.live.functions import ABSENT, Definition, place_of
-from spec.language.live.marks import is_generated, mark_of, mark_within
+from spec.language.live.marks import PROGRESS_KINDS, is_generated, mark_of, mark_within
 from spec.language.live.reading import Reading
 from spec.language.live.value_classes import compare_types
 from spec.language.source import find_class_text
@@ -66,6 +66,7 @@ class _Witness:
         kinds = dict.fromkeys(getattr(self.cls, "dropped_lemmas", ()), "lemma")
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
+        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in PROGRESS_KINDS}
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)
             if mark and mark.kind != "lane" and name != "init" and kinds.get(name) != mark.kind:

@@ -1,0 +1,144 @@
+"""The second witness of a proof of progress: CPython plays random fair runs in small scopes.
+
+A random walk leads to a state in which the start is true and the goal is false. Then come rounds.
+In each round, every fair step has its turn, and some other steps happen. If a round ends in the
+state of an earlier one, and the loop between them is fair, the theorem is false.
+"""
+
+from __future__ import annotations
+
+import itertools
+import random
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from model_check.behaviour.evaluation import guarded, outcome
+from model_check.behaviour.trace import Origin, Trace
+from model_check.progress.runs import Duty, Instance, Lasso, instances, with_all_variables
+from model_check.progress.theorems import Theorem
+from spec.language import Protocol, State, Step, ir
+
+RUNS = 40
+"""The number of runs before PROVED."""
+_WALKS_FOR_A_RUN, _WALK, _ROUNDS, _INSTANCES = 8, 50, 50, 150
+
+
+@dataclass(frozen=True)
+class Played:
+    """How many runs began at a reachable start, and how many reached the goal.
+
+    The others ended at the edge of the scope or after the last round, or are the `lasso`.
+    """
+
+    started: int = 0
+    reached: int = 0
+    lasso: Lasso | None = None
+
+
+def play(scopes: Sequence[Protocol], theorem: Theorem, runs: int = RUNS, seed: int = 0) -> Played:
+    """Play until so many runs have reached the goal, or one refutes the theorem."""
+    dice = random.Random(seed)
+    players = [_Player(with_all_variables(protocol), theorem, dice) for protocol in scopes]
+    started = reached = 0
+    for player in itertools.islice(itertools.cycle(players), runs * _WALKS_FOR_A_RUN):
+        for instance, run in player.starts():
+            started += 1
+            found = player.finish(instance, run)
+            if isinstance(found, Lasso):
+                return Played(started, reached, found)
+            reached += found
+            if reached == runs or started == runs * _WALKS_FOR_A_RUN:
+                return Played(started, reached)
+    return Played(started, reached)
+
+
+@dataclass
+class _Run:
+    initial: State
+    steps: list[tuple[Step, State]]
+
+    @property
+    def state(self) -> State:
+        return self.steps[-1][1] if self.steps else self.initial
+
+
+class _Player:
+    """Plays one theorem in one scope."""
+
+    def __init__(self, protocol: Protocol, theorem: Theorem, dice: random.Random) -> None:
+        self.protocol, self.theorem, self.dice = protocol, theorem, dice
+        self.instances = instances(protocol, theorem)
+        with guarded(protocol, "init", None):
+            self.initial = protocol.initial_states()
+        self.weights: dict[str, float] = {}
+
+    def starts(self) -> Iterator[tuple[Instance, _Run]]:
+        """Some starts that lie on one walk."""
+        if not self.initial:
+            return
+        # With equal weights, crashes and timeouts would undo all work. So each walk has its own.
+        self.weights = {a.name: self.dice.choice((0.05, 1, 1)) for a in self.protocol.ir.actions}
+        run, found = _Run(self.dice.choice(self.initial), []), 0
+        while len(run.steps) < _WALK and self._any_step(run, None):
+            pass
+        lengths = range(1 if self.theorem.stated.kind == "eventually" else len(run.steps) + 1)
+        for length in self.dice.sample(lengths, min(len(lengths), 8)):
+            part = _Run(run.initial, run.steps[:length])
+            some = self.dice.sample(self.instances, min(len(self.instances), _INSTANCES))
+            if instance := next((i for i in some if i.starts(part.state, not length)), None):
+                yield instance, part
+                if (found := found + 1) == 4:
+                    return
+
+    def finish(self, instance: Instance, run: _Run) -> Lasso | bool:
+        """Play rounds. Returns a refutation, or else whether the goal was reached."""
+        start, seen, loops = len(run.steps), dict[State, int](), 0
+        for _ in range(_ROUNDS):
+            seen[run.state] = len(run.steps)
+            if any(map(instance.is_reached, self._round(instance, run))):
+                return True
+            if run.state in seen:
+                origin, loop = Origin.of(self.protocol), seen[run.state]
+                trace = Trace(origin, run.initial, tuple(run.steps), self.theorem.name, loop)
+                if lasso := instance.refutation(trace, start):
+                    return lasso
+                if (loops := loops + 1) == 2:
+                    break
+        return False
+
+    def _round(self, instance: Instance, run: _Run) -> Iterator[State]:
+        """Take the steps of a round, and yield the state after each."""
+        fair = {part.action for each in self.theorem.fair for part in each.parts}
+        actions = [action for action in self.protocol.ir.actions if action.name in fair]
+        done: set[Duty] = set()
+        for action in self.dice.sample(actions, len(actions)):
+            for _ in range(self.dice.choice((0, 0, 1, 2))):
+                if self._any_step(run, instance):
+                    yield run.state
+            for step in self._shuffled(action, run.state):
+                before, after = run.state, self._after(run.state, step, instance)
+                if after is not None and not done.issuperset(due := instance.duties(before, step)):
+                    done.update(due)
+                    run.steps.append((step, after))
+                    yield after
+
+    def _any_step(self, run: _Run, instance: Instance | None) -> bool:
+        actions = self.protocol.ir.actions
+        for action in sorted(actions, key=lambda a: self.dice.expovariate(self.weights[a.name])):
+            for step in self._shuffled(action, run.state):
+                if (after := self._after(run.state, step, instance)) is not None:
+                    run.steps.append((step, after))
+                    return True
+        return False
+
+    def _after(self, state: State, step: Step, instance: Instance | None) -> State | None:
+        """The state after a step that is possible, changes something, and is not forbidden."""
+        after = outcome(self.protocol, state, step)
+        if not isinstance(after, State) or after == state:
+            return None
+        return after if instance is None or instance.allows(state, step) else None
+
+    def _shuffled(self, action: ir.Action, state: State) -> list[Step]:
+        steps = self.protocol.choices(action, state)
+        self.dice.shuffle(steps)
+        return steps

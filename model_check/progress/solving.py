@@ -1,0 +1,110 @@
+"""Asks Z3 about the claims of a theorem. Only `unsat` counts."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+import z3
+
+from model_check.progress.claims import Claim
+from model_check.progress.ledger import read_hints
+from model_check.progress.queries import Queries
+from model_check.progress.rule import claims_of
+from model_check.progress.small_cases import SmallCase, small_case
+from model_check.progress.soundness import refuse_unsound
+from model_check.progress.theorems import Theorem
+from model_check.prove.obligations import IMPLICATION, Obligation, Query
+from model_check.prove.prover import Limits, Prover, Support
+from spec.language import Protocol
+
+_ANY_STATE = Obligation(IMPLICATION, "")
+"""To the prover of safety, a claim is like this obligation: it may assume every lemma."""
+_MOMENT, _QUICK = 0.05, 1.0
+"""The seconds for a query without lemmas, and for one with the likely lemmas."""
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The answer for a claim: `unsat` (proved), `sat`, `unknown` or `not tried`."""
+
+    theorem: str
+    subject: str
+    denies: str
+    fix: str
+    result: str = "not tried"
+    seconds: float = 0.0
+    support: tuple[Support, ...] = ()
+    case: SmallCase | None = None
+    reason: str = ""
+
+    @classmethod
+    def untried(cls, theorem: Theorem, claim: Claim) -> Outcome:
+        """The outcome of a claim before any query."""
+        return cls(theorem.name, claim.subject, claim.denies, claim.fix)
+
+    @property
+    def name(self) -> str:
+        """The claim's name in a ledger."""
+        return f"{self.theorem}: {self.denies}"
+
+    @property
+    def discharged(self) -> bool:
+        """Whether the claim is proved."""
+        return self.result == "unsat"
+
+
+class ClaimProver:
+    """Proves claims about one protocol, in one process. It assumes the lemmas."""
+
+    def __init__(self, spec: type[Protocol], without: frozenset[str], limits: Limits) -> None:
+        self.spec, self.without = spec, without
+        self.prover, self.hints = Prover(spec, without, limits), read_hints(spec)
+
+    def outcomes(self, theorem: Theorem, subject: str = "") -> Iterator[Outcome]:
+        """The outcome of each claim, or of those about one subject.
+
+        One mistake opens many claims, and each takes long. So the first one ends the queries.
+        """
+        refuse_unsound(self.spec.ir, theorem)
+        queries, is_open = Queries(self.prover.encoding), False
+        for claim in claims_of(self.spec.ir, theorem):
+            if subject not in ("", claim.subject):
+                continue
+            began, found = time.perf_counter(), Outcome.untried(theorem, claim)
+            if not is_open:
+                found = self.decide(theorem, claim, queries.of(claim))
+                is_open = not found.discharged
+            yield replace(found, seconds=time.perf_counter() - began)
+
+    def decide(self, theorem: Theorem, claim: Claim, queries: list[Query]) -> Outcome:
+        """Try the likely lemmas, then look for a small case, and then give Z3 its full time."""
+        found, prover = Outcome.untried(theorem, claim), self.prover
+        hints = self.hints.get(found.name, ())
+        if len(hints) != len(queries):
+            hints = (tuple(dict.fromkeys(name for hint in hints for name in hint)),) * len(queries)
+        used, has_looked = [], False
+        for query, hint in zip(queries, hints, strict=True):
+            support = self._at_once(query, hint, theorem.uses)
+            if support is None and not has_looked:
+                has_looked = True
+                if case := small_case(self.spec, self.without, claim, prover.limits.timeout):
+                    return replace(found, result="sat", case=case)
+            if support is None:
+                result, support = prover.refute(query, _ANY_STATE, hint or theorem.uses)
+                if result != z3.unsat:
+                    return replace(found, result=str(result))
+            # Each lemma that stays in a support must be proved, too.
+            used.append(support if support == hint else prover.core(query, support, _QUICK))
+        return replace(found, result="unsat", support=tuple(used))
+
+    def _at_once(self, query: Query, hint: Support, uses: Support) -> Support | None:
+        prover = self.prover
+        lemmas, values = tuple(prover.usable(_ANY_STATE)), tuple(prover.encoding.totality)
+        for support in dict.fromkeys((hint, uses or lemmas, (*(uses or lemmas), *values))):
+            seconds = min(_QUICK if support else _MOMENT, prover.limits.timeout)
+            is_usable = set(support) <= {*lemmas, *values}
+            if is_usable and prover.check(query, support, seconds) == z3.unsat:
+                return support
+        return None
