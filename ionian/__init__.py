@@ -52,6 +52,7 @@ if TYPE_CHECKING:
     from impl.runtime.roster import Lease as Lease
     from impl.runtime.testing.simulated import assert_replicates as assert_replicates
     from ionian.report.proving import ProofResult as ProofResult
+    from ionian.report.proving import assert_progress as assert_progress
     from ionian.report.proving import assert_proved as assert_proved
     from ionian.report.proving import prove as prove
     from ionian.report.proving import prove_impl as prove_impl
@@ -68,6 +69,7 @@ if TYPE_CHECKING:
 _PLACES = {
     "assert_holds": "ionian.report.testing",
     "ProofResult": "ionian.report.proving",
+    "assert_progress": "ionian.report.proving",
     "assert_proved": "ionian.report.proving",
     "prove": "ionian.report.proving",
     "prove_impl": "ionian.report.proving",

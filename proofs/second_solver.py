@@ -92,18 +92,18 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
             if query is UNTOUCHED:
                 continue
             began = time.process_time()
-            # A strategy that decides a query mostly does so at once.
-            for limit, order, options in product((min(1.0, seconds), seconds), (1, -1), STRATEGIES):
-                answer = ask(script(prover, query, known[obligation][path], order), options, limit)
-                if answer != "unknown":
-                    break
-            yield Opinion(
-                obligation,
-                path,
-                answer,
-                time.process_time() - began,
-                " ".join(options) or "default",
-            )
+            answer, strategy = decide(prover, query, known[obligation][path], seconds)
+            yield Opinion(obligation, path, answer, time.process_time() - began, strategy)
+
+
+def decide(prover: Prover, query: Query, support: Support, seconds: float) -> tuple[str, str]:
+    """cvc5's answer to one query, and the last strategy that it has tried."""
+    # A strategy that decides a query mostly does so at once.
+    for limit, order, options in product((min(1.0, seconds), seconds), (1, -1), STRATEGIES):
+        answer = ask(script(prover, query, support, order), options, limit)
+        if answer != "unknown":
+            break
+    return answer, " ".join(options) or "default"
 
 
 def table(found: dict[str, list[Opinion]], options: str = "") -> str:

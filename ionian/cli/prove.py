@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import os
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -14,6 +14,7 @@ import click
 
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.cli.prove_progress import explain, list_stages, prove_theorems
 from ionian.cli.rules import explain_rule, rule_called
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.former.options import resume_option, smt_option
@@ -61,6 +62,13 @@ class ProveCommand(click.Command):
 
 @click.command(cls=ProveCommand)
 @click.argument("spec")
+@click.option(
+    "--progress",
+    "of_progress",
+    is_flag=True,
+    help="Prove what happens in the end, instead of safety: for paxos, multi-paxos, raft or a "
+    "file. --lemma then names a theorem, and --why a stage.",
+)
 @click.option(
     "--lemma",
     "lemmas",
@@ -146,6 +154,7 @@ class ProveCommand(click.Command):
 def prove(
     *,
     spec: str,
+    of_progress: bool,
     lemmas: tuple[str, ...],
     why: str | None,
     actions: tuple[str, ...],
@@ -182,41 +191,29 @@ def prove(
         raise click.UsageError("--candidates needs --suggest")
     if max_time is not None and not suggesting:
         raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
+    files = {"--graph": graph_file, "--smt": smt_folder}
+    parts = {"--lemma": lemmas, "--action": actions, "--without": without}
+    alone = Limits(timeout, seed, max_memory)
+    if of_progress:
+        others = {"--action": actions, **files, "--suggest": suggesting}
+        _refuse(others, "--progress proves whole theorems")
     if why is not None:
-        others = {
-            "--lemma": lemmas,
-            "--action": actions,
-            "--without": without,
-            "--graph": graph_file,
-            "--smt": smt_folder,
-            "--suggest": suggesting,
-        }
-        if given := [name for name, value in others.items() if value]:
-            raise click.UsageError(
-                f"--why explains one lemma of the whole proof; leave out {' and '.join(given)}"
-            )
+        others = {**parts, **files, "--suggest": suggesting}
+        _refuse(others, "--why explains one lemma of the whole proof")
         if why == _ALL_LEMMAS:
-            return _list_lemmas(spec, json_file)
-        return _explain(spec, why, Limits(timeout, seed, max_memory), json_file)
+            return (list_stages if of_progress else _list_lemmas)(spec, json_file)
+        return (explain if of_progress else _explain)(spec, why, alone, json_file)
     if suggesting:
-        narrower = {
-            "--lemma": lemmas,
-            "--action": actions,
-            "--without": without,
-            "--graph": graph_file,
-            "--json": json_file,
-            "--smt": smt_folder,
-        }
-        if given := [name for name, value in narrower.items() if value]:
-            raise click.UsageError(
-                "--suggest looks at the whole proof, with all rules, and only prints its result; "
-                f"leave out {' and '.join(given)}"
-            )
-        return suggest_lemmas(spec, candidates, Limits(timeout, seed, max_memory), max_time, stats)
-    load = functools.partial(find_proof, spec)
-    lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
+        reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
+        _refuse({**parts, **files, "--json": json_file}, reason)
+        return suggest_lemmas(spec, candidates, alone, max_time, stats)
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
+    if of_progress:
+        run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
+        return run(spec, theorems=lemmas, without=without, json_file=json_file)
+    load = functools.partial(find_proof, spec)
+    lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
     more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
     with live_line(console(stderr=True), "starting the solvers") as show:
         progress = _counting(show, more_may_follow)
@@ -233,6 +230,11 @@ def prove(
         _write_files(proof, graph_file, smt_folder)
     print_proof(console(), proof, stats)
     return EXIT_STATUS[proof.verdict]
+
+
+def _refuse(options: Mapping[str, object], reason: str) -> None:
+    if given := [name for name, value in options.items() if value]:
+        raise click.UsageError(f"{reason}; leave out {' and '.join(given)}")
 
 
 def _counting(

@@ -58,7 +58,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         put(out, line, 0)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
-    command = "" if proof.verdict == "violated" else _print_open(out, proof)
+    command = "" if proof.verdict == "violated" else print_open(out, proof)
     if proof.verdict == "partly_proved":
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
@@ -110,7 +110,7 @@ def _print_extent(out: Console, proof: Proof) -> None:
         put(out, f"by arithmetic: {', '.join(facts)}", 0)
 
 
-def _print_open(out: Console, proof: Proof) -> str:
+def print_open(out: Console, proof: Proof) -> str:
     """Print the open obligations, then a step of a small cluster that shows why.
 
     Returns the command that searches for the step's first state.

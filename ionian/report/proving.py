@@ -128,6 +128,41 @@ def assert_proved(spec: type[Protocol], **options: Any) -> ProofResult:
     return result
 
 
+def assert_progress(
+    spec: type[Protocol],
+    *,
+    theorems: Collection[str] = (),
+    without: Collection[str] = (),
+    timeout: float = 20.0,
+    seed: int = 0,
+) -> None:
+    """Prove the named theorems of progress, or all, as `ionian prove --progress` does.
+
+    Raises AssertionError with the whole report unless the verdict is `proved`. The other arguments
+    are those of `prove`.
+    """
+    from ionian.report.progress_proof import print_progress_proof  # noqa: PLC0415  # imports Z3
+    from model_check.progress.proof import prove_progress  # noqa: PLC0415  # likewise
+    from model_check.prove import processes, prover  # noqa: PLC0415  # likewise
+
+    __tracebackhide__ = True
+    _check_spec(spec)
+    _check_limits(timeout, seed)
+    found = prove_progress(
+        lambda: spec,
+        theorems=_names("theorems", theorems),
+        without=_names("without", without),
+        limits=prover.Limits(timeout, seed),
+        jobs=processes.IN_THIS_PROCESS,
+    )
+    if found.stopped:
+        raise KeyboardInterrupt
+    if not found:
+        text = io.StringIO()
+        print_progress_proof(console(text), found)
+        raise AssertionError(text.getvalue())
+
+
 def prove_impl(
     name: str, *, nodes: int = 3, timeout: float = 60.0, seed: int = 0, fresh: bool = False
 ) -> CodeProofResult:

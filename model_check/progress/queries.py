@@ -9,6 +9,7 @@ from dataclasses import dataclass
 import z3
 
 from model_check.progress.claims import Claim, call, is_offered, variables_in
+from model_check.progress.named_calls import NamedCalls
 from model_check.progress.theorems import Steps, of_step
 from model_check.prove import steps as symbolic
 from model_check.prove.definedness import Definedness
@@ -61,7 +62,7 @@ class Queries:
     """The queries of one theorem. Its claims share most facts, so each is translated once."""
 
     def __init__(self, encoding: Encoding) -> None:
-        self.encoding, self.formulas = encoding, encoding.formulas
+        self.encoding, self.formulas = encoding, NamedCalls(encoding.formulas)
         self._free = _FIRST_NAME
         self._parameters: dict[ir.Binder, list[_Choice]] = {}
         self._facts: dict[ir.Expr, _Translations] = {}
@@ -139,8 +140,9 @@ class Queries:
                 options.append([*alike, *self._any(binder)])
         for chosen in itertools.product(*options):
             arguments, state = _named(action.parameters, chosen), self.encoding.state
+            # Within the step, the state depends on bound arguments. So calls get no predicates.
             with self.encoding.universe.new_constants() as made:
-                refused = _Refusals(self.formulas).of(action, Frame(arguments, state))
+                refused = _Refusals(self.encoding.formulas).of(action, Frame(arguments, state))
             frame = Frame({**names, **{of_step(n): v for n, v in arguments.items()}}, state)
             excuse = fold_or([self.formulas.holds(call(steps.where), frame, False, None), refused])
             used = {term.get_id() for term in subterms([refused])}

@@ -64,8 +64,8 @@ def _on_the_way(theorem: Theorem) -> tuple[ir.Expr, ...]:
     return (*map(call, theorem.kept), no(call(theorem.goal)))
 
 
-def _forbidden(theorem: Theorem, action: str) -> list[ir.Expr]:
-    return [call(p.where) for never in theorem.never for p in never.parts if p.action == action]
+def _forbidden(theorem: Theorem, action: str) -> dict[str, ir.Expr]:
+    return {n.name: call(p.where) for n in theorem.never for p in n.parts if p.action == action}
 
 
 @dataclass(frozen=True)
@@ -90,7 +90,7 @@ class _Situation:
 
     def no_step(self, action: str, denies: str, fix: str) -> Claim:
         """About the steps that are not forbidden, and do not reach the goal."""
-        allowed = map(no, _forbidden(self.theorem, action))
+        allowed = map(no, _forbidden(self.theorem, action).values())
         step = self.assuming(*allowed, no(call(self.theorem.goal, after=True)), *self.afterwards)
         return replace(step.no_state(denies, fix), action=action)
 
@@ -134,9 +134,9 @@ def _assumptions(now: _Situation) -> Claims:
             yield from offered.defined(part.where.name, call(part.where))
     for fair in now.theorem.fair:
         for part in fair.parts:
-            if forbidden := _forbidden(now.theorem, part.action):
-                both = now.assuming(call(part.where), any_of(*forbidden))
-                denies = f"a step of {fair.name} is both fair and forbidden"
+            for name, forbidden in _forbidden(now.theorem, part.action).items():
+                both = now.assuming(call(part.where), forbidden)
+                denies = f"a fair step of {fair.name} is forbidden by {name}"
                 claim = both.no_state(denies, "narrow one of the two assumptions")
                 yield replace(claim, action=part.action)
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from model_check.bounded.circuit import Literal, Solver
 from model_check.bounded.counterexample import InductionSteps
 from model_check.bounded.steps import Executor
-from model_check.bounded.values import Truth, Value
+from model_check.bounded.values import Value
 from model_check.progress.claims import Claim, call, variables_in
 from model_check.progress.runs import settings_of, with_all_variables
 from model_check.progress.theorems import Steps, of_step

@@ -27,9 +27,9 @@ def refuse_foreign_parts(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
                 found = f"`{name}`, which is switched off"
             case ir.QuorumDomain(sort=sort) | ir.IsQuorum(sort=sort) if sort.name not in voters:
                 found = f"quorums of {sort}, which {protocol.name} does not have"
-            case (
-                ir.Binder(type=SortType() as sort) | ir.Expr(type=SortType() as sort)
-            ) if sort not in protocol.sorts:
+            case ir.Binder(type=SortType() as sort) | ir.Expr(type=SortType() as sort) if (
+                sort not in protocol.sorts
+            ):
                 found = f"the sort {sort}, which {protocol.name} does not have"
             case _:
                 continue

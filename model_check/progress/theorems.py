@@ -53,14 +53,23 @@ class Assumption:
     strong: bool = False
 
     @property
-    def says(self) -> str:
-        """The steps in the words of their author, then as `weakly_fair` would name them."""
-        named = " or ".join(
+    def actions(self) -> str:
+        """The steps as `weakly_fair` would name them."""
+        return " or ".join(
             f"{part.action}({', '.join(part.each)})" if part.each else part.action
             for part in self.parts
         )
+
+    @property
+    def words(self) -> str:
+        """The condition in the words of its author. Empty if there is no condition."""
         where = self.parts[0].where
-        return named if where is None else f"{where.says or f'if {where.name}'} [{named}]"
+        return "" if where is None else where.says or f"if {where.name}"
+
+    @property
+    def says(self) -> str:
+        """The words, then the actions."""
+        return f"{self.words} [{self.actions}]" if self.words else self.actions
 
 
 @dataclass(frozen=True)

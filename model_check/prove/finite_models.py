@@ -81,7 +81,10 @@ class SmallStep:
 
         It ends with the reason why the goal is false.
         """
-        cluster = protocol(Scope(**self.sizes), without=tuple(without))
+        return self.decoded(protocol(Scope(**self.sizes), without=tuple(without)))
+
+    def decoded(self, cluster: Protocol) -> Counterexample:
+        """The same, for a protocol that has these sizes."""
         states = tuple(itf.decode_state(cluster, state) for state in self.found["states"])
         steps = tuple(itf.decode_step(cluster, step) for step in self.found["steps"])
         goal = self.found["goal"]

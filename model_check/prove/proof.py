@@ -211,6 +211,11 @@ def _obstacles(protocol: type[Protocol], searched: CrossCheck) -> Iterator[Cavea
     if not searched.states:
         fix = "weaken the guards of `init`, or give the spec a `default_scope` that has one"
         yield Caveat("never_reached", "no initial state was found", (), fix, "not_green")
+    yield from replaced_members(protocol)
+
+
+def replaced_members(protocol: type[Protocol]) -> Iterator[Caveat]:
+    """The obstacle for a proof that changes its spec, and is not declared a variant."""
     changed = redefinitions(protocol)
     if changed is not None and not changed.is_meant:
         spec, these = changed.spec.__name__, "these" if changed.names[1:] else "it"

@@ -10,7 +10,7 @@ from __future__ import annotations
 from proofs.progress.raft_assumptions import RaftAssumptions as Given
 from proofs.progress.raft_lemmas import ABOUT_ENTRIES, ABOUT_VOTES
 from spec.language import Quorum, Scope, meanwhile, progress, quorums, rises, stage
-from spec.raft import AppendEntries, AppendReply, Node, Raft, Role
+from spec.raft import AppendEntries, AppendReply, Node, Role
 from spec.replicated_log import Index, Term
 
 _NEVER = (*Given.FAULTS, *Given.BAD_TIMING)
@@ -23,7 +23,6 @@ class RaftProgress(Given):
     """Raft with all its theorems of progress."""
 
     default_scope = Scope(node=2, term=1, index=1, value=1, pre_vote=1)
-    optional_parts = Raft.optional_parts
 
     # --- Recovery
 
@@ -37,20 +36,19 @@ class RaftProgress(Given):
             and self.current_term[leader] == term
             and old < term
             and all(t <= old or term <= t for t in Term)
-            and all(p in live and self.has_log_as_recent(leader, p) for p in voters)
+            and self.would_elect(voters, live, leader)
             and all(self.gives_way(p, leader, term) for p in live if p != leader)
         )
 
     def gives_way(self, p: Node, leader: Node, term: Term) -> bool:
-        """Whether p neither leads nor has won, and can vote for the node in the term."""
+        """Whether p does not lead, and can vote for the node in the term."""
         if self.current_term[p] == term:
             return self.role[p] == Role.FOLLOWER and not self.prefers_other(p, leader)
-        is_behind = self.current_term[p] < term
-        return is_behind and self.role[p] != Role.LEADER and not self.has_the_votes(p)
+        return self.current_term[p] < term and self.role[p] != Role.LEADER
 
     @progress(
         never=_NEVER,
-        weakly_fair=(*_TIMERS, *_ENTRIES, Given.winning),
+        weakly_fair=(*_TIMERS, *_ENTRIES),
         uses=(*ABOUT_VOTES, *ABOUT_ENTRIES),
     )
     def recovery(self, old: Term, ahead: Node, live: Quorum[Node]) -> tuple[bool, bool]:
@@ -131,17 +129,7 @@ class RaftProgress(Given):
         """
         return n not in live or old <= self.current_term[n]
 
-    def is_winner(self, live: Quorum[Node], n: Node) -> bool:
-        """A live candidate has the votes of a quorum."""
-        return n in live and self.has_the_votes(n)
-
-    def has_no_winner(self, live: Quorum[Node]) -> bool:
-        """No live candidate has the votes of a quorum."""
-        return not any(self.has_the_votes(n) for n in live)
-
-    @stage(
-        recovery, by={Given.winning: is_winner, Given.standing: has_no_winner}, rank=has_no_winner
-    )
+    @stage(recovery, by=Given.standing, uses=("some_log_is_best",))
     def has_moved_on(self, old: Term, live: Quorum[Node]) -> bool:
         """A live node has won the highest term, or has begun the next one.
 

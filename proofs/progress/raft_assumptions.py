@@ -6,14 +6,15 @@ time when faults end. The other nodes are down or cut off. They may do anything 
 The spec has no clock. So the two assumptions about time speak of the order of steps:
 
 - Timers are slower than messages. No live node stands while a live node leads, or while the
-  votes of an election are still on their way. And no vote or entry outlasts a timeout.
+  votes of an election are still on their way. And no deciding vote and no entry outlasts a timeout.
 - Timers do fire. Nothing says whose fires first, or that this node has the best log.
 """
 
 from __future__ import annotations
 
 from proofs.progress.raft_commit import RaftCommit
-from spec.language import Quorum, is_quorum, steps_of
+from spec.language import Quorum, is_quorum, quorums, steps_of
+from spec.pre_vote import RaftWithPreVote
 from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
 from spec.replicated_log import Term
 
@@ -21,7 +22,9 @@ from spec.replicated_log import Term
 class RaftAssumptions(RaftCommit):
     """The forbidden steps and the fair steps of `once_faults_end`."""
 
-    optional_parts = Raft.optional_parts
+    def has_live_pre_votes(self, live: Quorum[Node], n: Node) -> bool:
+        """Whether a quorum of live nodes would give n its pre-votes."""
+        return is_quorum(self.pre_voters(n) & live, Node)
 
     # --- Faults
 
@@ -33,10 +36,10 @@ class RaftAssumptions(RaftCommit):
     @steps_of(Raft.timeout)
     def foreign_pre_vote(self, live: Quorum[Node], n: Node) -> bool:
         """A message passes between a live node and one that is not."""
-        needs_others = not is_quorum(self.pre_voters(n) & live, Node)
+        needs_others = not self.has_live_pre_votes(live, n)
         return n in live and is_quorum(self.pre_voters(n), Node) and needs_others
 
-    @steps_of(Raft.refuse_pre_vote)
+    @steps_of(RaftWithPreVote.refuse_pre_vote)
     def foreign_refusal(self, live: Quorum[Node], n: Node, voter: Node) -> bool:
         """A message passes between a live node and one that is not."""
         return n in live and voter not in live
@@ -73,45 +76,41 @@ class RaftAssumptions(RaftCommit):
 
     # --- Timers are slower than messages
 
-    def has_the_votes(self, n: Node) -> bool:
-        """Whether n is a candidate that has counted a quorum."""
-        return self.role[n] == Role.CANDIDATE and is_quorum(self.votes_granted[n], Node)
-
-    def awaits_vote(self, old: Term, c: Node, p: Node) -> bool:
-        """Whether c has stood since faults ended, and the vote of p is still to come."""
+    def is_under_way(self, old: Term, live: Quorum[Node], c: Node) -> bool:
+        """Whether c has stood since faults ended, and the votes to come would elect it."""
         is_new = self.role[c] == Role.CANDIDATE and old < self.current_term[c]
-        would_vote = self.is_free(p, c) and self.has_log_as_recent(c, p)
-        return is_new and would_vote and p not in self.votes_granted[c]
+        return is_new and any(self.would_elect(q, live, c) for q in quorums(Node))
+
+    def would_elect(self, q: Quorum[Node], live: Quorum[Node], c: Node) -> bool:
+        """Whether all of q are live, and grant the RequestVote of c when it arrives."""
+        return all(p in live and self.is_free(p, c) and self.has_log_as_recent(c, p) for p in q)
 
     @steps_of(Raft.timeout)
     def early_timeout(self, old: Term, live: Quorum[Node], n: Node) -> bool:
-        """A live node stands while a live node leads, has won, or has a vote still to come."""
+        """A live node stands while a live node leads, or only waits for its votes to arrive."""
         return n in live and any(
-            self.role[c] == Role.LEADER
-            or self.has_the_votes(c)
-            or any(self.awaits_vote(old, c, p) for p in live)
-            for c in live
+            self.role[c] == Role.LEADER or self.is_under_way(old, live, c) for c in live
         )
 
     def is_overtaken(self, t: Term, old: Term, live: Quorum[Node]) -> bool:
         """Whether term t is from the time of faults, and a live node has begun a new term since."""
         return t <= old and not self.is_highest(old, live)
 
-    @steps_of(Raft.handle_vote_reply)
-    def late_vote(self, old: Term, live: Quorum[Node], n: Node, m: VoteReply) -> bool:
-        """A vote or an entry of an old term arrives after a timeout has begun a new one."""
-        return n in live and self.is_overtaken(m.term, old, live)
+    @steps_of(Raft.become_leader)
+    def late_victory(self, old: Term, live: Quorum[Node], n: Node) -> bool:
+        """An old term's entry or deciding vote arrives after a timeout has begun a new term."""
+        return n in live and self.is_overtaken(self.current_term[n], old, live)
 
     @steps_of(Raft.handle_append_entries)
     def late_entries(self, old: Term, live: Quorum[Node], n: Node, m: AppendEntries) -> bool:
-        """A vote or an entry of an old term arrives after a timeout has begun a new one."""
+        """An old term's entry or deciding vote arrives after a timeout has begun a new term."""
         return n in live and self.current_term[n] <= m.term and self.is_overtaken(m.term, old, live)
 
-    BAD_TIMING = (early_timeout, late_vote, late_entries)
+    BAD_TIMING = (early_timeout, late_victory, late_entries)
 
     # --- Timers fire, and elections go on
 
-    @steps_of(Raft.refuse_pre_vote, each=("n", "voter"))
+    @steps_of(RaftWithPreVote.refuse_pre_vote, each=("n", "voter"))
     def asking(self, live: Quorum[Node], n: Node, voter: Node) -> bool:
         """A live node in an earlier term asks for pre-votes, and learns the later one."""
         return n in live and voter in live
@@ -119,7 +118,7 @@ class RaftAssumptions(RaftCommit):
     @steps_of(Raft.timeout)
     def standing(self, old: Term, live: Quorum[Node], n: Node) -> bool:
         """Without a leader or an election, some live node that gets the pre-votes stands."""
-        is_supported = is_quorum(self.pre_voters(n) & live, Node)
+        is_supported = self.has_live_pre_votes(live, n)
         return n in live and is_supported and not self.early_timeout(old, live, n)
 
     @steps_of(Raft.handle_request_vote, each=("n",))
@@ -133,6 +132,6 @@ class RaftAssumptions(RaftCommit):
         return n in live and m.voter in live and old < m.term
 
     @steps_of(Raft.become_leader, each=("n",))
-    def winning(self, live: Quorum[Node], n: Node) -> bool:
-        """A live candidate with a quorum of votes becomes leader."""
-        return n in live
+    def winning(self, old: Term, live: Quorum[Node], n: Node) -> bool:
+        """It becomes leader once it has a quorum of votes."""
+        return n in live and old < self.current_term[n]

@@ -5,14 +5,13 @@ from __future__ import annotations
 from proofs.progress.raft_figure_2 import RaftFigure2
 from proofs.progress.raft_lemmas import ABOUT_ENTRIES, Sending
 from spec.language import Quorum, progress, rises, stage, steps_of
+from spec.pre_vote import RaftWithPreVote
 from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
 from spec.replicated_log import Index, Term
 
 
 class RaftCommit(RaftFigure2):
     """A leader opens its term, and commits all entries up to one of its term."""
-
-    optional_parts = Raft.optional_parts
 
     # --- What would depose the leader
 
@@ -36,7 +35,7 @@ class RaftCommit(RaftFigure2):
         """A live node hears of a later term."""
         return n in live and term < m.term
 
-    @steps_of(Raft.refuse_pre_vote)
+    @steps_of(RaftWithPreVote.refuse_pre_vote)
     def later_refusal(self, term: Term, live: Quorum[Node], n: Node, voter: Node) -> bool:
         """A live node hears of a later term."""
         return n in live and term < self.current_term[voter]
@@ -45,7 +44,7 @@ class RaftCommit(RaftFigure2):
 
     # --- The fair steps
 
-    @steps_of(Raft.open_term, each=("n",))
+    @steps_of(RaftWithPreVote.open_term, each=("n",))
     def opening(self, live: Quorum[Node], n: Node) -> bool:
         """A live leader opens its term with an entry."""
         return n in live

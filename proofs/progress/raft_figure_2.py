@@ -7,14 +7,13 @@ from __future__ import annotations
 
 from proofs.progress.raft_lemmas import ABOUT_VOTES, RaftLemmas
 from spec.language import Quorum, Set, meanwhile, progress, rises, stage, steps_of
+from spec.pre_vote import RaftWithPreVote
 from spec.raft import AppendEntries, Node, Raft, RequestVote, Role, VoteReply
 from spec.replicated_log import Term
 
 
 class RaftFigure2(RaftLemmas):
     """A lone candidate wins. With perfect timers, so does the live node with the best log."""
-
-    optional_parts = Raft.optional_parts
 
     # --- A lone candidate: the theorem
 
@@ -28,7 +27,7 @@ class RaftFigure2(RaftLemmas):
         """A live leader of an earlier term takes a command."""
         return n in live and self.current_term[n] < term
 
-    @steps_of(Raft.open_term)
+    @steps_of(RaftWithPreVote.open_term)
     def old_opening(self, term: Term, live: Quorum[Node], n: Node) -> bool:
         """A live leader opens an earlier term."""
         return self.old_command(term, live, n)

@@ -316,9 +316,9 @@ _open: list[type] = []
 def _read_record(cls: type) -> RecordType:
     text = class_text(cls)
     source, tree = text.source, text.tree
-    if not getattr(cls, "__dataclass_params__").frozen or any(
+    if not cls.__dataclass_params__.frozen or any(
         dataclasses.is_dataclass(base) for base in cls.__mro__[1:]
-    ):  # noqa: B009  # unknown to type checkers
+    ):  # unknown to type checkers
         source.error(
             tree,
             f"`{cls.__name__}` is a dataclass, not a record",

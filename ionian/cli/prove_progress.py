@@ -1,0 +1,88 @@
+"""`ionian prove SPEC --progress`: prove what happens in the end, or explain a stage."""
+
+from __future__ import annotations
+
+from functools import partial
+from pathlib import Path
+
+from ionian.cli.files import write_json
+from ionian.report import progress_proof as report
+from ionian.report.check import console, put
+from ionian.report.theorems import print_heading, print_theorem
+from ionian.report.why import print_why
+from model_check.behaviour.progress import live_line
+from model_check.behaviour.verdict import EXIT_STATUS, as_json
+from model_check.progress.proof import prove_progress
+from model_check.progress.reading import selected
+from model_check.progress.solving import ClaimProver
+from model_check.prove.proof import check_provable
+from model_check.prove.prover import Limits
+from model_check.prove.switched_off import provable_part
+from model_check.prove.why import why as explain_lemma
+from proofs.progress import find_progress
+from spec.language import SpecError
+from spec.language.errors import nearest_or
+
+
+def prove_theorems(
+    reference: str,
+    *,
+    theorems: tuple[str, ...],
+    without: tuple[str, ...],
+    limits: Limits,
+    jobs: int,
+    stats: bool,
+    json_file: Path | None,
+) -> int:
+    """Prove, print the report, and return the exit status."""
+    load = partial(find_progress, reference)
+    with live_line(console(stderr=True), "reading the theorems") as show:
+        proof = prove_progress(
+            load, theorems=theorems, without=without, limits=limits, jobs=jobs, show=show
+        )
+    write_json(json_file, proof.to_json())
+    report.print_progress_proof(console(), proof, stats)
+    return EXIT_STATUS[proof.verdict]
+
+
+def list_stages(reference: str, json_file: Path | None) -> int:
+    """`--why` without a name."""
+    spec, out = find_progress(reference), console()
+    theorems = selected(spec)
+    write_json(json_file, {"spec": spec.ir.name, "theorems": as_json(theorems)})
+    put(out, "Write one of these names after --why.", 0)
+    for theorem in theorems:
+        print_heading(out, theorem.name, theorem.stated.place)
+        report.print_outline(out, theorem)
+    return 0
+
+
+def explain(reference: str, name: str, limits: Limits, json_file: Path | None) -> int:
+    """`--why` for a stage, a theorem or a lemma. If a claim of it is open, the status says so."""
+    load, out = partial(find_progress, reference), console()
+    spec = provable_part(load)
+    if any(prop.name == name for prop in spec.ir.safety_properties):
+        with live_line(console(stderr=True), "looking at the proof"):
+            found = explain_lemma(load, name, limits)
+        write_json(json_file, found.to_json())
+        print_why(out, found)
+        return EXIT_STATUS["not_proved"] if found.open else 0
+    owners = {p.name: t for t in selected(spec) for p in (t, *t.stages, *t.meanwhile)}
+    if name not in owners:
+        instead = nearest_or(name, owners, "--why without a name lists them")
+        raise SpecError(f"{spec.ir.name} has no theorem or stage `{name}`; {instead}")
+    theorem = owners[name]
+    stage = next((stage for stage in theorem.stages if stage.name == name), None)
+    check_provable(spec)
+    with live_line(console(stderr=True), "looking at the proof"):
+        prover = ClaimProver(spec, frozenset(), limits)
+        outcomes = list(prover.outcomes(theorem, name if stage else ""))
+    write_json(json_file, as_json({"name": name, "theorem": theorem, "obligations": outcomes}))
+    if stage is None:
+        print_theorem(out, spec, theorem)
+        report.print_formula(out, spec, theorem.name)
+        report.print_outline(out, theorem)
+    else:
+        report.print_stage(out, spec, theorem, stage)
+    report.print_support(out, spec, outcomes)
+    return 0 if all(each.discharged for each in outcomes) else EXIT_STATUS["not_proved"]
