@@ -17,7 +17,16 @@ from model_check.behaviour.wording import abridged, listed
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
 _OF_PAXOS = ("ballot", "first_slot", "last_slot", "commit_index")
-_SHORT = ("term", "entries", "leader_commit", "snapshot", "pre_vote", "read_round", *_OF_PAXOS)
+_SHORT = (
+    "term",
+    "entries",
+    "leader_commit",
+    "snapshot",
+    "pre_vote",
+    "read_round",
+    "until",
+    *_OF_PAXOS,
+)
 """The fields of a short description, where they have a value."""
 _ALWAYS = ("success", "vote_granted", "value", "own")
 """It has these also without a value. Only `own` tells a user's messages of kind `other` apart."""
@@ -170,15 +179,15 @@ def _value(value: object) -> str:
 
 
 def name_nodes(text: str) -> str:
-    """A text with each node as `n1`, also where a Paxos spec says `a1` and the implementation
-    `node 1`.
+    """A text with each node as `n1`,
+    also where a Paxos spec says `a1` and the implementation `node 1`.
     """
     return re.sub(r"\b(?:a|node )(\d+)\b", r"n\1", text)
 
 
 def capitalized(sentence: str) -> str:
-    """A sentence with a capital first letter, unless it starts with the name of a node or with
-    bytes.
+    """A sentence with a capital first letter,
+    unless it starts with the name of a node or with bytes.
     """
     return sentence if re.match(r"n\d|b'", sentence) else sentence[0].upper() + sentence[1:]
 

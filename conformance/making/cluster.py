@@ -57,8 +57,8 @@ class ScriptedCluster:
         "crash": 1.5,
         "partition": 0.7,
     }
-    """How often each kind of event happens in a random run: methods of Chaos, or of this class with
-    a node as their argument.
+    """How often each kind of event happens in a random run:
+    methods of Chaos, or of this class with a node as their argument.
     """
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
@@ -310,8 +310,8 @@ class ScriptedCluster:
                             self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
-        """The faults of the run end, except those of a world, which the cluster's seed draws by
-        default.
+        """The faults of the run end, except those of a world,
+        which the cluster's seed draws by default.
 
         Returns True if clients are served, and False if that could not be decided. Raises Stuck if
         they wait for ever.
@@ -375,8 +375,8 @@ class Play:
 
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
-        """Repeat the run: the failure if there is one, and the calls up to there that had an
-        effect.
+        """Repeat the run: the failure if there is one,
+        and the calls up to there that had an effect.
         """
         cluster = self.cluster()
         try:
@@ -530,7 +530,7 @@ class Effect:
     def is_minor(self) -> bool:
         """Whether a short description of the run can leave it out."""
         if self.event is None:  # a message is lost, or a command refused
-            return bool(self.move[0] not in ("recover", "pause", "drift"))
+            return bool(self.move[0] not in ("recover", "pause", "drift", "skew"))
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
 
     def __str__(self) -> str:
@@ -543,6 +543,8 @@ class Effect:
             return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
         if self.move[0] == "drift":
             return f"the clock of n{self.move[1]} runs {'fast' if self.move[2] else 'slow'}"
+        if self.move[0] == "skew":
+            return f"the clock of n{self.move[1]} is {'ahead' if self.move[2] else 'behind'}"
         if self.move[0] == "lose":
             return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
         happened = self.event or self.attempted

@@ -16,8 +16,8 @@ from spec.language import IonianError, Protocol, Scope
 MOST_STEPS = 2000
 """The longest path that an address may have."""
 _LARGEST = 9
-"""The largest size that an address may give to a sort, unless the command line gives a
-larger one.
+"""The largest size that an address may give to a sort,
+unless the command line gives a larger one.
 """
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""
@@ -103,9 +103,10 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
     Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field.
     """
     switches = {name: 0 for name, _ in usual.ir.switches}
-    steps = read_steps(fields, 0, {*usual.scope.sizes, *switches, "without", "start", "loop"})
-    least = usual.scope_names() | switches
-    known = dict(usual.scope.sizes) | {name: 0 for name in switches if name in fields}
+    least = usual.scope_names() | dict.fromkeys(usual.sort_names(), 1) | switches
+    steps = read_steps(fields, 0, {*least, "without", "start", "loop"})
+    known = dict(usual.scope.sizes)
+    known |= {name: least[name] for name in least if name in fields and name not in known}
     sizes = tuple(
         (name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST)))
         for name, size in known.items()
