@@ -11,6 +11,7 @@ Modules:
 - `against_release.py`: searches with reductions, also beside an earlier release.
 - `in_turns.py`: the cores and `refine impl` beside an earlier release.
 - `code_proofs.py`: `prove impl` beside `refine impl`.
+- `progress.py`: `prove raft --progress` beside `prove raft`.
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for
   `implementation.py`.

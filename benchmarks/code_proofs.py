@@ -61,7 +61,7 @@ class Run:
     memory: int
 
 
-def _run(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> Run:
+def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> Run:
     """A command on the package `impl` in the folder `code`. It must end with status 0."""
     environment = {"PYTHONPATH": f"{code}{os.pathsep}{checkout}", "IONIAN_CACHE_DIR": str(cache)}
     command = [sys.executable, "-m", "ionian", *words.split(), "--json", str(cache / "result.json")]
@@ -90,7 +90,7 @@ def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
         end = next(i for i in range(head + 1, len(lines)) if lines[i].endswith('"""'))
         lines.insert(end + 1, lines[head].partition("def")[0] + "    unused = 0")
         file.write_text("\n".join(lines), encoding="utf-8")
-        run = _run(f"prove impl raft{nodes}", Path(folder), cache)
+        run = run_command(f"prove impl raft{nodes}", Path(folder), cache)
     result = json.loads((cache / "result.json").read_text(encoding="utf-8"))
     if all(obligation["reused"] for obligation in result["obligations"]):
         raise BenchmarkError(f"the change to {function} has reached no obligation")
@@ -110,11 +110,11 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     nodes = " --nodes 1" if quick else ""
     with tempfile.TemporaryDirectory() as name:
         cache = Path(name)
-        refine = _run("refine impl raft" + " --seed 3" * quick, checkout, cache, checkout)
-        raft = _run(f"prove impl raft{nodes}", ROOT, cache)
+        refine = run_command("refine impl raft" + " --seed 3" * quick, checkout, cache, checkout)
+        raft = run_command(f"prove impl raft{nodes}", ROOT, cache)
         again = {function: _after_a_change(function, cache, nodes) for function in _CHANGED}
-        three = _run(f"prove impl paxos{nodes}", ROOT, cache)
-        five = three if quick else _run("prove impl paxos --nodes 5", ROOT, cache)
+        three = run_command(f"prove impl paxos{nodes}", ROOT, cache)
+        five = three if quick else run_command("prove impl paxos --nodes 5", ROOT, cache)
     targets = _ratio("Raft, beside the random runs", 1, raft, refine)
     targets += target("Raft: under 1 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 1e9)])
     for function, run in again.items():

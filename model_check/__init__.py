@@ -1,6 +1,7 @@
 """The engines, one folder for each question that the command line answers.
 
 - `prove`: is the protocol safe for any cluster size?
+- `progress`: does it reach its goal in the end, for any cluster size? It uses `prove`.
 - `symbolic`: does a package of Python follow its spec, in every call from every state?
 - `infer`: which lemmas does such a proof need?
 - `bounded`: is there a violation within N steps? Are the invariants inductive in a small cluster?

@@ -26,6 +26,7 @@ Also in this folder:
   stand in `durable/`.
 - `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 - `catalogue.py`: what a page of lemmas says, here and in the browser.
+- `progress/`: why Paxos, Multi-Paxos and Raft make progress.
 - `rules/`: each rule in the paper, the spec, the code and the proof.
 - `examples.py`: shows that the lemmas exclude no action.
 """

@@ -25,6 +25,7 @@ Also in this folder:
 - `rules/`: each named rule, with its place in the paper and the reason for it.
 - `durable_raft.py`: `deployed_raft` with writes in flight, for fixed members; proved.
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
+- `pre_vote.py`: the switch of `raft` for PreVote and the entry that opens a term.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.
 - `comparison.py`: how replicas compare what their commands did; checked, not proved.
 - `former_names.py`: what earlier releases called some lemmas and variables.

@@ -1,11 +1,12 @@
 """Why the register returns nothing stale, for any number of nodes, clients and writes.
 
 Every returned version is stored at a quorum. A later read asks a quorum, and the two share a node.
+Every operation also ends, because each answer leaves fewer nodes to wait for.
 """
 
 from register import Client, Node, Phase, Register, Version
 
-from ionian import lemma, quorums
+from ionian import Set, is_quorum, lemma, quorums, stage
 
 
 class RegisterProof(Register):
@@ -68,3 +69,30 @@ class RegisterProof(Register):
             for c in Client
             if self.phase[c] == Phase.STORE
         )
+
+    # --- Progress
+
+    def silent(self, c: Client) -> Set[Node]:
+        """The nodes that have not answered in this phase."""
+        return Set({n for n in Node if n not in self.replied[c]})
+
+    def awaits_answers(self, c: Client) -> bool:
+        """No quorum has answered yet."""
+        return not self.has_answers(c)
+
+    def has_answers(self, c: Client) -> bool:
+        """A quorum has answered."""
+        return is_quorum(self.replied[c], Node)
+
+    def is_querying(self, c: Client) -> bool:
+        """The second phase is still to come."""
+        return self.phase[c] == Phase.QUERY
+
+    @stage(
+        Register.every_operation_ends,
+        by={Register.exchange: awaits_answers, Register.end_phase: has_answers},
+        rank=(is_querying, silent),
+    )
+    def is_idle(self, c: Client) -> bool:
+        """The operation has ended."""
+        return self.phase[c] == Phase.IDLE

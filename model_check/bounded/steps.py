@@ -12,12 +12,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
+from model_check.bounded.algebra import Algebra
 from model_check.bounded.arbitrary_state import Arbitrary
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
 from model_check.bounded.expressions import Evaluator
 from model_check.bounded.values import (
     MASK_LIMIT,
-    Algebra,
     Domains,
     Element,
     Slots,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from model_check.progress.theorems import Applied, Assumption
+from model_check.progress.theorems import Applied, Steps
 from spec.language import ir
 from spec.language.types import BOOL
 
@@ -14,10 +14,10 @@ TRUE = ir.Const(type=BOOL, value=True)
 
 @dataclass(frozen=True)
 class Disabled:
-    """That no step of a fair kind is possible. `each` names the values that select the steps."""
+    """That none of some steps is possible. `fixed` names the values of some parameters."""
 
-    fair: Assumption
-    each: tuple[str, ...]
+    steps: Steps
+    fixed: Mapping[str, str]
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class Claim:
         fix: What the author of the proof can do then.
         action: If not empty, the facts speak of a step of this action.
         watched: If given, the facts contradict each other unless the step writes one of these.
-        disabled: A further fact.
+        disabled: Further facts.
         undefined: A further fact: this expression has no value.
     """
 
@@ -41,7 +41,7 @@ class Claim:
     facts: tuple[ir.Expr, ...]
     action: str = ""
     watched: frozenset[str] | None = None
-    disabled: Disabled | None = None
+    disabled: tuple[Disabled, ...] = ()
     undefined: ir.Expr | None = None
 
 

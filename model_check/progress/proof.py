@@ -24,7 +24,7 @@ from model_check.progress.reading import selected, theorems_of
 from model_check.progress.rule import claims_of
 from model_check.progress.runs import Lasso, settings_of
 from model_check.progress.solving import ClaimProver, Outcome
-from model_check.progress.soundness import refuse_unsound, restated
+from model_check.progress.soundness import finite_sorts, refuse_unsound, restated
 from model_check.progress.theorems import Theorem
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
@@ -140,7 +140,7 @@ class ProgressProof(Judged):
         yield from naming("skipped", "other theorems, not proved", others, routine=True)
         lasting = [prop.name for prop in spec.ir.of_kind("eventually_always")]
         yield from naming("skipped", "not proved", lasting, "the rule has no @eventually_always")
-        if assumed := list(_axioms(spec)):
+        if assumed := list(_axioms(spec, self.theorems)):
             yield Caveat("assumed", f"assumed: {'; '.join(assumed)}", routine=True)
         yield from class_caveats(whole_of(spec), spec.ir)
         yield from not_covered("skipped", "safety", "waiting times", "implementations")
@@ -164,11 +164,12 @@ class ProgressProof(Judged):
         }
 
 
-def _axioms(spec: type[Protocol]) -> Iterator[str]:
+def _axioms(spec: type[Protocol], theorems: Sequence[Theorem]) -> Iterator[str]:
     for name in sorted(ir.sorts_with_quorums(spec.ir)):
         yield f"any two quorums of {name} intersect"
-    for is_ordered, what in ((False, "finite"), (True, "numbered 0, 1, 2 and so on")):
-        if names := [sort.name for sort in spec.ir.sorts if sort.ordered == is_ordered]:
+    finite = finite_sorts(spec.ir, theorems)
+    for is_finite, what in ((True, "finite"), (False, "numbered 0, 1, 2 and so on")):
+        if names := [sort.name for sort in spec.ir.sorts if (sort in finite) == is_finite]:
             yield f"{listed(names)} {'are' if names[1:] else 'is'} {what}"
 
 

@@ -9,15 +9,16 @@ from dataclasses import dataclass
 import z3
 
 from model_check.progress.claims import Claim, call, is_offered, variables_in
-from model_check.progress.named_calls import NamedCalls
+from model_check.progress.encoding import ClaimEncoding
 from model_check.progress.theorems import Steps, of_step
 from model_check.prove import steps as symbolic
 from model_check.prove.definedness import Definedness
 from model_check.prove.environment import Frame, Ground
-from model_check.prove.obligations import IMPLICATION, Encoding, Query
+from model_check.prove.obligations import IMPLICATION, Query
 from model_check.prove.sorts import exists, fold_and, fold_or, forall, subterms
 from model_check.prove.values import Value
 from spec.language import ir
+from spec.language.types import SortType
 
 _FIRST_NAME = 1_000_000
 """Paths and lemmas number their constants from 0. Those of claims must differ."""
@@ -61,8 +62,8 @@ class _Refusals(symbolic.Steps):
 class Queries:
     """The queries of one theorem. Its claims share most facts, so each is translated once."""
 
-    def __init__(self, encoding: Encoding) -> None:
-        self.encoding, self.formulas = encoding, NamedCalls(encoding.formulas)
+    def __init__(self, encoding: ClaimEncoding) -> None:
+        self.encoding, self.formulas = encoding, encoding.named.fork()
         self._free = _FIRST_NAME
         self._parameters: dict[ir.Binder, list[_Choice]] = {}
         self._facts: dict[ir.Expr, _Translations] = {}
@@ -119,10 +120,9 @@ class Queries:
             ground, frame = Ground(goal=True), Frame(names, self.encoding.state)
             yield Definedness(self.formulas).undefined(claim.undefined, frame, ground)
             yield from ground.facts
-        if claim.disabled is not None:
-            for part in claim.disabled.fair.parts:
-                fixed = dict(zip(part.each, claim.disabled.each, strict=True))
-                yield from self._disabled(part, fixed, claim.parameters, names)
+        for each in claim.disabled:
+            fixed = {**_pinned(each.steps, names), **each.fixed}
+            yield from self._disabled(each.steps, fixed, claim.parameters, names)
 
     def _disabled(
         self, steps: Steps, fixed: Mapping[str, str], known: Sequence[ir.Binder], names: Names
@@ -149,6 +149,26 @@ class Queries:
             named = [constant for constant in made if constant.get_id() in used]
             variables = [constant for choice in chosen for constant in choice.constants]
             yield forall(variables, exists(named, excuse))
+
+
+def _pinned(steps: Steps, names: Names) -> dict[str, str]:
+    """The arguments that a condition such as `b == ballot` leaves no choice for."""
+    if steps.where is None:
+        return {}
+    helper, found = steps.where.helper, {}
+    given = dict(zip(dict(helper.parameters), steps.where.arguments, strict=True))
+    body = helper.body
+    for part in (
+        body.operands if isinstance(body, ir.Junction) and body.operator == "and" else [body]
+    ):
+        match part:
+            case ir.Compare(operator="==", left=ir.Name(name=a), right=ir.Name(name=b)) if (
+                given[a] == of_step(a)
+                and given[b] in names
+                and isinstance(part.left.type, SortType)
+            ):
+                found[a] = given[b]
+    return found
 
 
 def _named(binders: Sequence[ir.Binder], chosen: Sequence[_Choice]) -> dict[str, Value]:

@@ -195,8 +195,7 @@ class _Reader:
             when = mark.by[steps] if isinstance(mark.by, dict) else None
             if when is not None:
                 binders = self.actions[found.named.action].parameters
-                each = tuple(binder for binder in binders if binder.name in found.named.each)
-                condition = self._condition(self._name(when, place), place, known, each)
+                condition = self._condition(self._name(when, place), place, known, binders)
                 found = replace(found, when=condition)
             helps.append(found)
         rank = tuple(self._rank_part(part, place, known) for part in _several(mark.rank))

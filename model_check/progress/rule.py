@@ -126,11 +126,12 @@ def _keeping(now: _Situation) -> Claims:
 
 def _assumptions(now: _Situation) -> Claims:
     """No fair step is forbidden. So a fair run exists from every start."""
+    kept = replace(now, facts=tuple(map(call, now.theorem.kept)))
     for part in now.theorem.steps():
         if part.where is not None:
             action = now.protocol.action(part.action)
             step = renamed_parameters(action, {b.name: of_step(b.name) for b in action.parameters})
-            offered = now.for_any(step).assuming(*map(is_offered, step))
+            offered = kept.for_any(step).assuming(*map(is_offered, step))
             yield from offered.defined(part.where.name, call(part.where))
     for fair in now.theorem.fair:
         for part in fair.parts:
@@ -184,7 +185,7 @@ class _StageClaims:
             for each in filter(None, (part.value, part.bound)):
                 yield from self.unreached.defined(each.name, call(each))
         helps = [each for each in (*stage.by, stage.unless) if each and each.fair in fair]
-        useless = [for_all(self._each(h), no(self._helpful(h, self._each(h)))) for h in helps]
+        useless = [for_all(self._each(h), no(self._helpful(h))) for h in helps]
         yield self.unreached.assuming(*useless).no_state(
             f"no fair step helps {stage.name}", "name a step for this state in `by`"
         )
@@ -193,41 +194,59 @@ class _StageClaims:
             yield from self._effect(helpful)
         if stage.unless is None:
             yield from self._stability()
-            for helpful in helps:
+        # If there is only one kind of helpful step, it is helpful until the stage is reached.
+        for helpful in helps:
+            if stage.unless is None and (helps[1:] or helpful.named.each):
                 yield from self._patience(helpful)
 
-    def _each(self, helpful: Help, names: Sequence[str] = ()) -> tuple[ir.Binder, ...]:
-        """The parameters that tell one kind of fair step from another."""
+    def _arguments(self, helpful: Help, each: Sequence[str] = ()) -> dict[str, ir.Binder]:
+        """The parameters in `each`, under these names or new ones; then the others of `when`."""
         named = helpful.named
-        names = names or [f"{named.action}({name})" for name in named.each]
         action = self.now.protocol.action(named.action)
-        return renamed_parameters(action, dict(zip(named.each, names, strict=True)))
+        taken = [binder.name for binder in action.parameters if helpful.takes(binder.name)]
+        names = {name: f"{named.action}({name})" for name in (*named.each, *taken)}
+        names |= zip(named.each, each, strict=False)
+        return dict(zip(names, renamed_parameters(action, names), strict=True))
 
-    def _helpful(self, helpful: Help, each: Sequence[ir.Binder], after: bool = False) -> ir.Expr:
-        """The condition that the fair steps for these values are helpful."""
+    def _each(self, helpful: Help) -> tuple[ir.Binder, ...]:
+        """The parameters that tell one kind of fair step from another."""
+        return tuple(self._arguments(helpful)[name] for name in helpful.named.each)
+
+    def _fits(self, helpful: Help, each: Sequence[str] = (), after: bool = False) -> ir.Expr:
+        """The condition that the proof names these arguments for a helpful step."""
         renamed, parts = {}, []
-        for name, binder in zip(helpful.named.each, each, strict=True):
+        for name, binder in self._arguments(helpful, each).items():
             renamed[of_step(name)] = binder.name
             namesake = ir.Binder(name, binder.type, ir.SortDomain(binder.type))
-            is_chosen = helpful.when is not None and of_step(name) in helpful.when.arguments
-            if namesake in self.now.parameters and not is_chosen:
+            if namesake in self.now.parameters and not helpful.takes(name):
                 parts.append(compare(value_of(binder), "==", value_of(namesake)))
             parts.append(is_offered(binder, after=after))
         return all_of(*parts, call(helpful.when, after=after, renamed=renamed))
 
+    def _helpful(self, helpful: Help, each: Sequence[str] = (), after: bool = False) -> ir.Expr:
+        """The condition that a kind of fair step is helpful: some further arguments fit.
+
+        These only show that a step is possible. Fairness may take it with any others.
+        """
+        further = tuple(self._arguments(helpful, each).values())[len(helpful.named.each) :]
+        return no(for_all(further, no(self._fits(helpful, each, after))))
+
     def _possibility(self, helpful: Help) -> Claims:
-        each = self._each(helpful)
-        some, condition = self.unreached.for_any(each), self._helpful(helpful, each)
+        arguments, fits = self._arguments(helpful), self._fits(helpful)
+        some = self.unreached.for_any(tuple(arguments.values()))
         if helpful.when is not None:
-            yield from some.defined(helpful.when.name, condition)
+            yield from some.defined(helpful.when.name, fits)
         denies = f"{helpful.fair.name} should help {self.stage.name}, but is not possible"
         fix = "say when it helps: by={step: helper}" if self.stage.by else "weaken the stage"
-        claim = some.assuming(condition).no_state(denies, fix)
-        yield replace(claim, disabled=Disabled(helpful.fair, tuple(b.name for b in each)))
+        names, disabled = [binder.name for binder in arguments.values()], []
+        for part in helpful.fair.parts:
+            fixed = tuple(arguments) if part == helpful.named else part.each
+            disabled.append(Disabled(part, dict(zip(fixed, names, strict=False))))
+        yield replace(some.assuming(fits).no_state(denies, fix), disabled=tuple(disabled))
 
     def _effect(self, helpful: Help) -> Claims:
         for part in helpful.fair.parts:
-            each = self._each(helpful, [of_step(name) for name in part.each])
+            each = [of_step(name) for name in part.each]
             taken = call(part.where), self._helpful(helpful, each)
             name = part.where.name if part.where else part.action
             if self.stage.unless is None:
@@ -252,7 +271,7 @@ class _StageClaims:
 
     def _patience(self, helpful: Help) -> Claims:
         each = self._each(helpful)
-        before, after = (self._helpful(helpful, each, after) for after in (False, True))
+        before, after = (self._helpful(helpful, after=after) for after in (False, True))
         lost = self.stalled.for_any(each).assuming(before, no(after))
         denies = f"stops {helpful.fair.name} from helping {self.stage.name}, at the same rank"
         yield from lost.no_change(before, denies, "add to `rank` what this step lowers")

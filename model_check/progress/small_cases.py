@@ -71,7 +71,7 @@ class _Search:
         found = run.counterexample(claim.denies, answer).to_json()
         decode = self.encoder.domains.decode
         given = {b.name: show(decode(answer, b.type, names[b.name])) for b in claim.parameters}
-        asked = [part.action for part in claim.disabled.fair.parts] if claim.disabled else []
+        asked = [each.steps.action for each in claim.disabled]
         actions = [a for a in self.cluster.ir.actions if a.name in (claim.action, *asked)]
         read = variables_in([*claim.facts, claim.undefined, *actions])
         return SmallCase(SmallStep(dict(self.cluster.scope.sizes), found), given, (*sorted(read),))
@@ -103,12 +103,10 @@ class _Search:
             executor = self._with(names)
             executor.value(self.switched(claim.undefined))
             yield self.circuit.any_of(executor.undefined)
-        if claim.disabled is not None:
-            values = [names[name] for name in claim.disabled.each]
-            for part in claim.disabled.fair.parts:
-                fixed = dict(zip(part.each, values, strict=True))
-                for action in (a for a in self.cluster.ir.actions if a.name == part.action):
-                    yield -self._possible(part, action, fixed, names)
+        for each in claim.disabled:
+            fixed = {parameter: names[name] for parameter, name in each.fixed.items()}
+            for action in (a for a in self.cluster.ir.actions if a.name == each.steps.action):
+                yield -self._possible(each.steps, action, fixed, names)
 
     def _possible(self, steps: Steps, action: ir.Action, chosen: Names, names: Names) -> Literal:
         """That some values of the other parameters give one of these steps."""

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 import z3
 
 from model_check.progress.claims import Claim
+from model_check.progress.encoding import ClaimEncoding
 from model_check.progress.ledger import read_hints
 from model_check.progress.queries import Queries
 from model_check.progress.rule import claims_of
@@ -22,7 +23,8 @@ from spec.language import Protocol
 _ANY_STATE = Obligation(IMPLICATION, "")
 """To the prover of safety, a claim is like this obligation: it may assume every lemma."""
 _MOMENT, _QUICK = 0.05, 1.0
-"""The seconds for a query without lemmas, and for one with the likely lemmas."""
+"""The seconds for a mere guess at the lemmas, and for those of the ledger."""
+_SINGLES = 6
 
 
 @dataclass(frozen=True)
@@ -60,7 +62,8 @@ class ClaimProver:
 
     def __init__(self, spec: type[Protocol], without: frozenset[str], limits: Limits) -> None:
         self.spec, self.without = spec, without
-        self.prover, self.hints = Prover(spec, without, limits), read_hints(spec)
+        self.encoding, self.hints = ClaimEncoding(spec, without), read_hints(spec)
+        self.prover = Prover(spec, without, limits, self.encoding)
 
     def outcomes(self, theorem: Theorem, subject: str = "") -> Iterator[Outcome]:
         """The outcome of each claim, or of those about one subject.
@@ -68,7 +71,7 @@ class ClaimProver:
         One mistake opens many claims, and each takes long. So the first one ends the queries.
         """
         refuse_unsound(self.spec.ir, theorem)
-        queries, is_open = Queries(self.prover.encoding), False
+        queries, is_open = Queries(self.encoding), False
         for claim in claims_of(self.spec.ir, theorem):
             if subject not in ("", claim.subject):
                 continue
@@ -101,10 +104,14 @@ class ClaimProver:
 
     def _at_once(self, query: Query, hint: Support, uses: Support) -> Support | None:
         prover = self.prover
-        lemmas, values = tuple(prover.usable(_ANY_STATE)), tuple(prover.encoding.totality)
-        for support in dict.fromkeys((hint, uses or lemmas, (*(uses or lemmas), *values))):
-            seconds = min(_QUICK if support else _MOMENT, prover.limits.timeout)
-            is_usable = set(support) <= {*lemmas, *values}
-            if is_usable and prover.check(query, support, seconds) == z3.unsat:
+        lemmas, seconds = tuple(prover.usable(_ANY_STATE)), _QUICK if self.hints else _MOMENT
+        if set(hint) <= set(lemmas) and prover.check(query, hint, seconds) == z3.unsat:
+            return hint
+        attempts = {uses or lemmas: _QUICK / 4}
+        # With many lemmas, Z3 may get lost although one of them would do.
+        for name in prover.ranked(query, uses or lemmas)[:_SINGLES]:
+            attempts.setdefault((name,), _MOMENT)
+        for support, seconds in attempts.items():
+            if prover.check(query, support, min(seconds, prover.limits.timeout)) == z3.unsat:
                 return support
         return None

@@ -40,8 +40,7 @@ def refuse_unsound(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
     """Raise SpecError if the claims of the rule would not imply the theorem."""
     refuse_foreign_parts(protocol, theorem)
     helpers = [each.helper for each in theorem.helpers()]
-    added = [ir.Property(h.name, "invariant", False, h.body, "", h.place) for h in helpers]
-    whole = replace(protocol, properties=(*protocol.safety_properties, *added))
+    whole = _with_helpers(protocol, [theorem])
     refuse_unknown(whole)
     refuse_what_needs_a_scope(whole)
     _refuse_ends_of_growing_sorts(whole)
@@ -67,36 +66,58 @@ def _ordered_in(type_: Type) -> set[Type]:
     return {part for part in closure([type_]) if isinstance(part, SortType) and part.ordered}
 
 
-def _refuse_ends_of_growing_sorts(protocol: ir.ProtocolIR) -> None:
-    """A ring, or `max` over a whole sort, tells Z3 that the sort ends.
+def _with_helpers(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> ir.ProtocolIR:
+    """The IR with each helper of some theorems among its properties."""
+    helpers = [each.helper for theorem in theorems for each in theorem.helpers()]
+    added = [ir.Property(h.name, "invariant", False, h.body, "", h.place) for h in helpers]
+    return replace(protocol, properties=(*protocol.safety_properties, *added))
 
-    If steps count upwards in it, they could then be shown to stop, although they never do.
-    """
-    nodes = _nodes(protocol)
+
+def finite_sorts(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> list[SortType]:
+    """The sorts that a proof takes to be finite."""
+    ending = _sorts_with_an_end(_with_helpers(protocol, theorems))
+    return [sort for sort in protocol.sorts if not sort.ordered or sort in ending]
+
+
+def _refuse_ends_of_growing_sorts(protocol: ir.ProtocolIR) -> None:
+    """Steps that count upwards in a sort with an end could be shown to stop. They never do."""
     sums = ir.leaving_scope(*protocol.actions)
     growing = {n.type.index if isinstance(n.type, SeqType) else n.type for n in sums}
-    filled = [b for n in nodes if isinstance(n, ir.SetComprehension) for b in n.binders]
-    filled += [n.binder for n in nodes if isinstance(n, ir.ForEach)]
-    # The sorts of which a set may hold all elements.
-    in_sets = {binder.type for binder in filled if isinstance(binder.domain, ir.SortDomain)}
-    for node in nodes:
-        if isinstance(node, ir.Binder) and isinstance(node.domain, ir.SubsetDomain | ir.TypeDomain):
-            in_sets |= _ordered_in(node.type)
-    for expr in (node for node in nodes if isinstance(node, ir.Expr)):
-        for sort in growing.intersection(_sorts_with_an_end(expr, in_sets)):
+    for sort, place in _sorts_with_an_end(protocol).items():
+        if sort in growing:
             found = f"this needs a last {sort}, but steps count upwards in {sort} without end"
-            raise expr.place.error(f"{found}; go through the nodes, or through a set of messages")
+            raise place.error(f"{found}; go through the nodes, or through a set of messages")
 
 
-def _sorts_with_an_end(expr: ir.Expr, in_sets: set[Type]) -> Iterator[Type]:
-    if ring_step(expr):
-        yield expr.type
-    if isinstance(expr, ir.ExtremumOver) and expr.operator == "max":
-        for binder in expr.binders:
-            if isinstance(binder.domain, ir.SortDomain) and _ordered_in(binder.type):
-                yield from (binder.type, expr.type)
-            elif isinstance(binder.domain, ir.SetDomain) and any(map(_ordered_in, in_sets)):
-                yield from _ordered_in(binder.type)
+def _sorts_with_an_end(protocol: ir.ProtocolIR) -> dict[Type, ir.Place]:
+    """A ring tells Z3 that an ordered sort ends. So does `max` over all of its elements."""
+    nodes, found = _nodes(protocol), {}
+    has_endless_sets = any(map(_may_fill_a_set, nodes))
+    for expr in (node for node in nodes if isinstance(node, ir.Expr)):
+        if ring_step(expr):
+            found[expr.type] = expr.place
+        if isinstance(expr, ir.ExtremumOver) and expr.operator == "max":
+            for binder in expr.binders:
+                is_set = isinstance(binder.domain, ir.SetDomain)
+                if _is_endless(binder) or (is_set and has_endless_sets):
+                    found |= dict.fromkeys(_ordered_in(binder.type), expr.place)
+    return found
+
+
+def _is_endless(binder: ir.Binder) -> bool:
+    return isinstance(binder.domain, ir.SortDomain) and bool(_ordered_in(binder.type))
+
+
+def _may_fill_a_set(node: object) -> bool:
+    """Whether a node can give a set endlessly many members."""
+    match node:
+        case ir.SetComprehension(binders=binders):
+            return any(map(_is_endless, binders))
+        case ir.ForEach(binder=binder):
+            return _is_endless(binder) and any(isinstance(n, ir.Insert) for n in ir.walk(node))
+        case ir.Binder(domain=ir.SubsetDomain() | ir.TypeDomain(), type=type_):
+            return bool(_ordered_in(type_))
+    return False
 
 
 def _check_stage(protocol: ir.ProtocolIR, theorem: Theorem, stage: Stage) -> None:
@@ -153,6 +174,10 @@ def _check_help(protocol: ir.ProtocolIR, helpful: Help, place: ir.Place) -> None
             if binder.name in part.each and (missing := keys.difference(part.each)):
                 found = f"`{binder.name}` of `{part.action}` depends on `{min(missing)}`"
                 raise place.error(f"{found}; name both in `each`")
+            unbound = [key for key in keys.difference(part.each) if not helpful.takes(key)]
+            if part == helpful.named and helpful.takes(binder.name) and unbound:
+                found = f"`{binder.name}` of `{part.action}` depends on `{min(unbound)}`"
+                raise place.error(f"{found}; let the helper in `by` take both")
 
 
 def _check_link(theorem: Theorem, other: Theorem) -> None:

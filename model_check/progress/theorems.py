@@ -80,6 +80,10 @@ class Help:
     named: Steps
     when: Applied | None = None
 
+    def takes(self, parameter: str) -> bool:
+        """Whether `when` takes a parameter of the action."""
+        return self.when is not None and of_step(parameter) in self.when.arguments
+
 
 @dataclass(frozen=True)
 class RankPart:

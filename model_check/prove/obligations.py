@@ -127,13 +127,15 @@ class Encoding:
     Some of its rules may be removed.
     """
 
+    signature_class: type[Signature] = Signature
+
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
         refuse_unknown(protocol.ir)
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
         self._reads = _reads_of_lemmas(self.ir)
         self.universe = Universe(self.ir, order_of(protocol))
-        self.signature = Signature(self.universe)
+        self.signature = self.signature_class(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)
         self.state: State = {v.name: self._variable(v) for v in self.ir.variables}

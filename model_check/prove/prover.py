@@ -83,8 +83,14 @@ class Discharge:
 class Prover:
     """Discharges the obligations of one protocol, in one process."""
 
-    def __init__(self, protocol: type[Protocol], without: frozenset[str], limits: Limits) -> None:
-        self.encoding = Encoding(protocol, without)
+    def __init__(
+        self,
+        protocol: type[Protocol],
+        without: frozenset[str],
+        limits: Limits,
+        encoding: Encoding | None = None,
+    ) -> None:
+        self.encoding = encoding or Encoding(protocol, without)
         self.clusters = SmallClusters(protocol, without)
         self.limits = limits
         self._reason, self._spent = "", 0.0

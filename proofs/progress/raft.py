@@ -65,11 +65,15 @@ class RaftProgress(Given):
         return self.is_highest(old, live) and any(old < t for t in Term)
 
     def is_settled(self, old: Term, live: Quorum[Node]) -> bool:
-        """The highest live term has a leader or a favourite."""
+        """The term `old` has a live leader, or the one live node beyond it is a favourite."""
         if self.is_highest(old, live):
             return any(self.leads(n, old) for n in live)
-        return any(
-            self.is_favourite(n, t, q, old, live) for n in live for t in Term for q in quorums(Node)
+        # With `any` over the nodes, Z3 would look for a rival of each rival, without end.
+        return all(
+            any(self.is_favourite(n, t, q, old, live) for q in quorums(Node))
+            for n in live
+            for t in Term
+            if self.current_term[n] == t and old < t
         )
 
     def its_term(self, n: Node) -> Term:
@@ -129,7 +133,11 @@ class RaftProgress(Given):
         """
         return n not in live or old <= self.current_term[n]
 
-    @stage(recovery, by=Given.standing, uses=("some_log_is_best",))
+    def is_best(self, live: Quorum[Node], n: Node) -> bool:
+        """Some live node has the best live log."""
+        return n in live and self.has_best_log(n, live)
+
+    @stage(recovery, by={Given.standing: is_best}, uses=("some_log_is_best",))
     def has_moved_on(self, old: Term, live: Quorum[Node]) -> bool:
         """A live node has won the highest term, or has begun the next one.
 

@@ -76,10 +76,16 @@ class RaftAssumptions(RaftCommit):
 
     # --- Timers are slower than messages
 
-    def is_under_way(self, old: Term, live: Quorum[Node], c: Node) -> bool:
-        """Whether c has stood since faults ended, and the votes to come would elect it."""
-        is_new = self.role[c] == Role.CANDIDATE and old < self.current_term[c]
-        return is_new and any(self.would_elect(q, live, c) for q in quorums(Node))
+    def is_new_candidate(self, old: Term, c: Node) -> bool:
+        """Whether c is a candidate of a term that began after the faults."""
+        return self.role[c] == Role.CANDIDATE and old < self.current_term[c]
+
+    def is_election_under_way(self, old: Term, live: Quorum[Node]) -> bool:
+        """Whether there is such a live candidate, and the votes to come would elect it."""
+        return any(self.is_new_candidate(old, c) for c in live) and any(
+            all(self.would_elect(q, live, c) for c in live if self.is_new_candidate(old, c))
+            for q in quorums(Node)
+        )
 
     def would_elect(self, q: Quorum[Node], live: Quorum[Node], c: Node) -> bool:
         """Whether all of q are live, and grant the RequestVote of c when it arrives."""
@@ -88,9 +94,8 @@ class RaftAssumptions(RaftCommit):
     @steps_of(Raft.timeout)
     def early_timeout(self, old: Term, live: Quorum[Node], n: Node) -> bool:
         """A live node stands while a live node leads, or only waits for its votes to arrive."""
-        return n in live and any(
-            self.role[c] == Role.LEADER or self.is_under_way(old, live, c) for c in live
-        )
+        has_leader = any(self.role[p] == Role.LEADER for p in live)
+        return n in live and (has_leader or self.is_election_under_way(old, live))
 
     def is_overtaken(self, t: Term, old: Term, live: Quorum[Node]) -> bool:
         """Whether term t is from the time of faults, and a live node has begun a new term since."""

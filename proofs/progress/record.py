@@ -22,22 +22,22 @@ from model_check.progress.rule import claims_of
 from model_check.progress.solving import ClaimProver, Outcome
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import ledger_of, ledger_text, read_ledger
-from model_check.prove.obligations import UNTOUCHED, Query
-from model_check.prove.prover import Limits, Support
+from model_check.prove.obligations import UNTOUCHED
+from model_check.prove.prover import Limits, Prover, Support
 from proofs.ledger import Search, worth_keeping
 from proofs.progress import SHIPPED, find_progress
 from proofs.second_solver import decide
 from spec.language import Protocol
 
-_SECONDS = 5.0
-"""How long each strategy of cvc5 may think about one query."""
+_SECONDS = 2.0
+"""How long Z3, or each strategy of cvc5, may think about one query."""
 
 
 def record_claims(claims: ClaimProver) -> None:
     """Write the ledger of the claims. A support that is new is made as small as possible."""
     spec, prover, hints = claims.spec, claims.prover, dict[str, tuple[Support, ...]]()
     for theorem in selected(spec):
-        queries = Queries(prover.encoding)
+        queries = Queries(claims.encoding)
         for claim in claims_of(spec.ir, theorem):
             asked = queries.of(claim)
             found = claims.decide(theorem, claim, asked)
@@ -51,41 +51,38 @@ def record_claims(claims: ClaimProver) -> None:
     write_file(ledger.ledger_of(spec), ledger.ledger_text(hints))
 
 
-def record_lemmas(claims: ClaimProver) -> None:
+def record_lemmas(spec: type[Protocol]) -> None:
     """Write the ledger of the lemmas, without what the class inherits."""
-    spec, search, hints = claims.spec, Search(claims.prover, seeds=1), read_ledger(claims.spec)
-    found = [search.discharge(o, hints.get(o)) for o in claims.prover.encoding.obligations]
+    prover = Prover(spec, frozenset(), Limits(_SECONDS))
+    search, hints = Search(prover, seeds=1), read_ledger(spec)
+    found = [search.discharge(o, hints.get(o)) for o in prover.encoding.obligations]
     for outcome in (outcome for outcome in found if not outcome.discharged):
         click.echo(f"open: {outcome.obligation.action}/{outcome.obligation.lemma}")
     write_file(ledger_of(spec), ledger_text(spec, worth_keeping(spec, found), seed=0))
 
 
-def _all_queries(claims: ClaimProver) -> Iterator[tuple[Query, Support]]:
-    """The queries of the claims and of their lemmas, each with its support in the ledgers."""
-    spec, encoding, used = claims.spec, claims.prover.encoding, {DEFINED}
+def second_opinions(spec: type[Protocol]) -> Iterator[str]:
+    """cvc5's answer to each query of the claims and of their lemmas. `unsat` confirms it."""
+    claims, used = ClaimProver(spec, frozenset(), Limits()), {DEFINED}
     for theorem in selected(spec):
-        queries = Queries(encoding)
+        queries = Queries(claims.encoding)
         for claim in claims_of(spec.ir, theorem):
             asked = queries.of(claim)
             supports = claims.hints.get(Outcome.untried(theorem, claim).name, ((),) * len(asked))
             used.update(*supports)
-            yield from zip(asked, supports, strict=True)
+            for query, support in zip(asked, supports, strict=True):
+                yield decide(claims.prover, query, support, _SECONDS)[0]
+    prover = Prover(spec, frozenset(), Limits())
     hints, needed = read_ledger(spec), with_their_needs(spec, used)
-    for obligation in (o for o in encoding.obligations if o.lemma in needed):
-        for path, query in enumerate(encoding.queries(obligation)):
+    for obligation in (o for o in prover.encoding.obligations if o.lemma in needed):
+        for path, query in enumerate(prover.encoding.queries(obligation)):
             if query is not UNTOUCHED:
-                yield query, hints[obligation].support[path]
-
-
-def second_opinions(spec: type[Protocol]) -> Counter[str]:
-    """How often cvc5 gives each answer: `unsat` confirms a query, and `sat` contradicts it."""
-    claims = ClaimProver(spec, frozenset(), Limits())
-    return Counter(decide(claims.prover, *each, _SECONDS)[0] for each in _all_queries(claims))
+                yield decide(prover, query, hints[obligation].support[path], _SECONDS)[0]
 
 
 def table_row(name: str) -> str:
     """The line of a shipped proof in `second-solver.md`."""
-    found = second_opinions(find_progress(name))
+    found = Counter(second_opinions(find_progress(name)))
     return f"| {name} | {found.total()} | {found['unsat']} | {found['sat']} | {found['unknown']} |"
 
 
@@ -113,9 +110,9 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
     if not specs and not asks_cvc5:
         raise click.UsageError("name a proof, or write --cvc5")
     for spec in specs:
-        claims = ClaimProver(find_progress(spec), frozenset(), Limits(timeout=5))
+        claims = ClaimProver(find_progress(spec), frozenset(), Limits(_SECONDS))
         record_claims(claims)
-        record_lemmas(claims)
+        record_lemmas(claims.spec)
     if asks_cvc5:
         write_file(Path(__file__).with_name("second-solver.md"), _page())
 

@@ -16,7 +16,13 @@ OTHER_PAGES = [
     DOCS.parent / page
     for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code.md")
 ]
-TUTORIALS = {"explore-in-the-browser.md", "prove-a-spec.md", "serve.md", "traces.md"}
+TUTORIALS = {
+    "explore-in-the-browser.md",
+    "prove-a-spec.md",
+    "prove-progress.md",
+    "serve.md",
+    "traces.md",
+}
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
     *test_readme.COMMANDS,

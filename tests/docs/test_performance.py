@@ -13,6 +13,7 @@ TEMPLATES = [
     "code_proofs:_PAGE",
     "guidance:PAGE",
     "implementation:_PAGE",
+    "progress:_PAGE",
     "proofs:_PAGE",
     "runtime:_PAGE",
     "throughput:SECTION",
