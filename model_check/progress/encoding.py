@@ -1,4 +1,4 @@
-"""The encoding for claims. It differs from that for lemmas in two ways, both for Z3's sake.
+"""The encoding for claims. It differs from that for lemmas in three ways, all for Z3's sake.
 
 **Every map is a function.** Progress is about what exists: a term, a best log, a possible step.
 With relations, Z3 would have to be told that each value exists, and would then get lost.
@@ -7,17 +7,22 @@ With relations, Z3 would have to be told that each value exists, and would then 
 true and false, as before and after a step. Z3 may never match the two formulas. With
 `P(x) and formula` for true, and `not P(x) and negation` for false, it sees the clash at once.
 This adds no knowledge: in each real state, P can stand for the helper's truth.
+
+**A `min` or `max` that depends on no bound variable is a constant**, even below a quantifier. Only
+so does Z3 learn that it exists: that some waiter is the oldest, or some log the best.
 """
 
 from __future__ import annotations
 
 import functools
 import sys
+from collections.abc import Hashable
+from dataclasses import dataclass
 
 import z3
 
 from model_check.progress.claims import variables_in
-from model_check.prove.environment import Frame, Ground, Later
+from model_check.prove.environment import Frame, Ground, Later, Naming
 from model_check.prove.formulas import Case, Formulas
 from model_check.prove.obligations import Encoding
 from model_check.prove.opaque import is_opaque
@@ -25,6 +30,28 @@ from model_check.prove.sorts import TRUE, fold_and, signed
 from model_check.prove.values import Presence, Scalar, Signature, Value
 from spec.language import ir
 from spec.language.types import Type
+
+
+@dataclass
+class _Whole:
+    """A fact while it is translated. `fixed` has the `id` of each value that is not bound in it."""
+
+    ground: Ground
+    fixed: set[int]
+    extremes: dict[Hashable, Value]
+
+    def meaning(self, expr: ir.Expr, frame: Frame) -> Hashable | None:
+        """All that an expression's value depends on. None if that includes a bound variable."""
+        nodes = ir.walk(expr, into_helpers=False)
+        own = {node.name for node in nodes if isinstance(node, ir.Binder | ir.LetIn)}
+        parts: list[Hashable] = [expr, *(frame.state[v] for v in sorted(variables_in([expr])))]
+        for name in sorted({node.name for node in nodes if isinstance(node, ir.Name)} - own):
+            value = frame.names[name]
+            if isinstance(value, Later):
+                parts.append(self.meaning(value.expr, value.frame))
+            else:
+                parts.append(id(value) if id(value) in self.fixed else None)
+        return None if None in parts else tuple(parts)
 
 
 class NamedCalls(Formulas):
@@ -36,6 +63,26 @@ class NamedCalls(Formulas):
         self._numbers: dict[tuple[object, ...], int] = {}
         self._quorums: dict[int, tuple[Value, z3.ExprRef]] = {}
         """The constant of each quorum, by the value's `id`. The value is kept, so this is safe."""
+        self._whole: _Whole | None = None
+
+    def fact(self, expr: ir.Expr, frame: Frame, ground: Ground) -> z3.BoolRef:
+        """The formula that an expression is true, with all that is known of its constants."""
+        self._whole = _Whole(ground, set(map(id, frame.names.values())), {})
+        try:
+            formula = self.holds(expr, frame, True, ground)
+        finally:
+            self._whole = None
+        return fold_and([*ground.facts, formula])
+
+    def _extreme(self, expr: ir.ExtremumOver, frame: Frame, naming: Naming) -> Value:
+        whole = self._whole
+        meaning = None if whole is None else whole.meaning(expr, frame)
+        if whole is None or meaning is None:
+            return super()._extreme(expr, frame, naming)
+        if meaning not in whole.extremes:
+            found = super()._extreme(expr, frame, Naming(self.universe, whole.ground))
+            whole.extremes[meaning] = found
+        return whole.extremes[meaning]
 
     def fork(self) -> NamedCalls:
         """Formulas that share the predicates so far, and number further ones by themselves."""

@@ -201,7 +201,7 @@ def prove_progress(
             _prove_claims(proof, Task(part, removed, {}, limits), jobs, show)
         if not proof.open and proof.needed:
             show("proving the lemmas")
-            lemmas = Selection(tuple(sorted(with_their_needs(spec, proof.needed))))
+            lemmas = Selection(tuple(sorted(_with_their_needs(spec, proof.needed))))
             proof.lemmas = prove(load, selection=lemmas, without=without, limits=limits, jobs=jobs)
             proof.stopped = proof.lemmas.stopped
     except KeyboardInterrupt:
@@ -216,15 +216,15 @@ def _chain(theorem: Theorem) -> Iterator[Theorem]:
     yield theorem
 
 
-def with_their_needs(spec: type[Protocol], lemmas: Collection[str]) -> set[str]:
+def _with_their_needs(spec: type[Protocol], lemmas: Collection[str]) -> set[str]:
     """Some lemmas, and those that they used last time. So the provers need fewer rounds."""
     hints, stated = read_ledger(spec), {obligation.lemma for obligation in obligations_of(spec)}
-    found, new = set[str](), set(lemmas)
+    found, new = set[str](), {DEFINED, *lemmas}
     while new:
         found |= new
         supports = [s for o, hint in hints.items() if o.lemma in new for s in hint.support]
         new = {name for support in supports for name in support if name in stated} - found
-    return found
+    return found - {DEFINED} | set(lemmas)
 
 
 def _play(proof: ProgressProof, show: Callable[[str], None]) -> None:

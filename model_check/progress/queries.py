@@ -111,8 +111,7 @@ class Queries:
         key = (id(path) if is_own else 0, *(id(names.get(name)) for name in known.names))
         if key not in known.made:
             ground = Ground([], dict(path.ground.named) if is_own else {}, goal=True)
-            formula = self.formulas.holds(fact, Frame(names, state, after), True, ground)
-            known.made[key] = fold_and([*ground.facts, formula])
+            known.made[key] = self.formulas.fact(fact, Frame(names, state, after), ground)
         return known.made[key]
 
     def _further(self, claim: Claim, names: Names) -> Iterator[z3.BoolRef]:

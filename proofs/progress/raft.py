@@ -135,9 +135,11 @@ class RaftProgress(Given):
 
     def is_best(self, live: Quorum[Node], n: Node) -> bool:
         """Some live node has the best live log."""
-        return n in live and self.has_best_log(n, live)
+        term = max(self.last_term(p) for p in live)
+        last = max(self.log[p].last if self.last_term(p) == term else Index(0) for p in live)
+        return n in live and self.last_term(n) == term and self.log[n].last == last
 
-    @stage(recovery, by={Given.standing: is_best}, uses=("some_log_is_best",))
+    @stage(recovery, by={Given.standing: is_best})
     def has_moved_on(self, old: Term, live: Quorum[Node]) -> bool:
         """A live node has won the highest term, or has begun the next one.
 

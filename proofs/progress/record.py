@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 from importlib.metadata import version
 from pathlib import Path
 
@@ -15,16 +16,16 @@ import click
 
 from model_check.behaviour.files import write_file
 from model_check.progress import ledger
-from model_check.progress.proof import with_their_needs
 from model_check.progress.queries import Queries
 from model_check.progress.reading import selected
 from model_check.progress.rule import claims_of
 from model_check.progress.solving import ClaimProver, Outcome
-from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import ledger_of, ledger_text, read_ledger
 from model_check.prove.obligations import UNTOUCHED
-from model_check.prove.prover import Limits, Prover, Support
-from proofs.ledger import Search, worth_keeping
+from model_check.prove.processes import IN_THIS_PROCESS
+from model_check.prove.proof import Selection, prove
+from model_check.prove.prover import Discharge, Limits, Prover, Support
+from proofs.ledger import worth_keeping
 from proofs.progress import SHIPPED, find_progress
 from proofs.second_solver import decide
 from spec.language import Protocol
@@ -51,33 +52,47 @@ def record_claims(claims: ClaimProver) -> None:
     write_file(ledger.ledger_of(spec), ledger.ledger_text(hints))
 
 
+def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
+    """The obligations of the lemmas that the ledger of the claims names, and of what they need."""
+    supports = [support for each in ledger.read_hints(spec).values() for support in each]
+    used = tuple(sorted({name for support in supports for name in support}))
+    if not used:
+        return ()
+    limits = Limits(_SECONDS)
+    found = prove(lambda: spec, selection=Selection(used), limits=limits, jobs=IN_THIS_PROCESS)
+    if unproved := [f"{each.obligation.action}/{each.obligation.lemma}" for each in found.open]:
+        raise click.ClickException(f"open: {', '.join(unproved)}")
+    return found.outcomes
+
+
 def record_lemmas(spec: type[Protocol]) -> None:
     """Write the ledger of the lemmas, without what the class inherits."""
-    prover = Prover(spec, frozenset(), Limits(_SECONDS))
-    search, hints = Search(prover, seeds=1), read_ledger(spec)
-    found = [search.discharge(o, hints.get(o)) for o in prover.encoding.obligations]
-    for outcome in (outcome for outcome in found if not outcome.discharged):
-        click.echo(f"open: {outcome.obligation.action}/{outcome.obligation.lemma}")
-    write_file(ledger_of(spec), ledger_text(spec, worth_keeping(spec, found), seed=0))
+    prover, hints, kept = Prover(spec, frozenset(), Limits()), read_ledger(spec), []
+    for found in worth_keeping(spec, list(_proof_of_lemmas(spec))):
+        hint, support = hints.get(found.obligation), found.support
+        if hint is None or hint.support != support:
+            pairs = zip(prover.encoding.queries(found.obligation), support, strict=True)
+            support = tuple(prover.core(query, used, _SECONDS) for query, used in pairs)
+        kept.append(replace(found, support=support))
+    write_file(ledger_of(spec), ledger_text(spec, kept, seed=0))
 
 
 def second_opinions(spec: type[Protocol]) -> Iterator[str]:
     """cvc5's answer to each query of the claims and of their lemmas. `unsat` confirms it."""
-    claims, used = ClaimProver(spec, frozenset(), Limits()), {DEFINED}
+    claims = ClaimProver(spec, frozenset(), Limits())
     for theorem in selected(spec):
         queries = Queries(claims.encoding)
         for claim in claims_of(spec.ir, theorem):
             asked = queries.of(claim)
             supports = claims.hints.get(Outcome.untried(theorem, claim).name, ((),) * len(asked))
-            used.update(*supports)
             for query, support in zip(asked, supports, strict=True):
                 yield decide(claims.prover, query, support, _SECONDS)[0]
     prover = Prover(spec, frozenset(), Limits())
-    hints, needed = read_ledger(spec), with_their_needs(spec, used)
-    for obligation in (o for o in prover.encoding.obligations if o.lemma in needed):
-        for path, query in enumerate(prover.encoding.queries(obligation)):
+    for found in _proof_of_lemmas(spec):
+        asked = prover.encoding.queries(found.obligation)
+        for query, support in zip(asked, found.support, strict=True):
             if query is not UNTOUCHED:
-                yield decide(prover, query, hints[obligation].support[path], _SECONDS)[0]
+                yield decide(prover, query, support, _SECONDS)[0]
 
 
 def table_row(name: str) -> str:

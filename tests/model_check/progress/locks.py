@@ -93,7 +93,6 @@ class StrongLock(Lock, variant=True):
 
 class OldestFirst(Lock, variant=True):
     default_scope = Scope(client=2, time=4)
-    theorems = ("somebody_is_oldest",)
 
     since: Map[Client, Time]
     now: Time
@@ -116,15 +115,10 @@ class OldestFirst(Lock, variant=True):
     def came_earlier(self) -> bool:
         return all(self.since[c] < self.now for c in self.waiting)
 
-    @lemma("queue")
-    def somebody_is_oldest(self) -> bool:
-        return not self.waiting or (
-            min(self.since[c] for c in self.waiting) >= 0
-            and any(self.is_oldest(c) for c in self.waiting)
-        )
-
     def is_next(self, other: Client) -> bool:
-        return self.holder is None and other in self.waiting and self.is_oldest(other)
+        if self.holder is not None or other not in self.waiting:
+            return False
+        return self.since[other] == min(self.since[c] for c in self.waiting)
 
     def ahead(self, c: Client) -> Set[Client]:
         return Set({d for d in self.waiting if self.since[d] <= self.since[c]})

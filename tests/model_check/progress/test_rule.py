@@ -117,6 +117,13 @@ OPEN = {
     + method("@stage(t, by=flip)", "s", "self.lamp"),
     "flip does not preserve the start": FLIP + FINISH.replace("return True", "return self.dark()"),
     "wish is false at the start": FINISH + method("@meanwhile(t)", "wish", "False"),
+    # One constant for this maximum would make all nodes alike.
+    "no fair step helps z": theorem("", "self.done", "self.x < self.top").replace(
+        "@progress()", "@progress(never=Base.up)"
+    )
+    + method("", "own", "self.x if n in self.todo else self.top", "n: Node", "Count")
+    + method("", "most", "max(self.own(m) for m in Node if m == n)", "n: Node", "Count")
+    + method("@stage(t)", "z", "all(self.most(n) == self.most(m) for n in Node for m in Node)"),
     "there is no stage": theorem("", "self.done"),
     "the stages do not imply the goal": theorem("", "self.done") + method("@stage(t)", "s", "True"),
     "a fair step of up is forbidden by up": CLIMB.replace("never=()", "never=Base.up"),
@@ -197,6 +204,7 @@ def test_the_proofs_pass_before_they_are_broken(body, written):
     assert proof_of(written(body)).verdict == "proved"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("denies", OPEN)
 def test_a_wrong_proof_has_an_open_claim_with_a_small_case(denies, written):
     spec = written(OPEN[denies])
@@ -213,7 +221,7 @@ def test_what_the_rule_does_not_cover_is_refused_with_its_place(message, written
 
 def test_a_theorem_cannot_rest_on_itself(written):
     with pytest.raises(SpecError, match="goes through itself"):
-        proof_of(written(FINISH, theorem("through=Proof.t", "self.done")))
+        proof_of(written(FINISH, theorem("weakly_fair=Base.finish, through=Proof.t", "self.done")))
 
 
 def test_a_selected_theorem_needs_the_proofs_of_its_chain(written):

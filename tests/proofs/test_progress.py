@@ -1,0 +1,137 @@
+"""The shipped theorems of progress are proved. Without any one assumption, they are false."""
+
+import functools
+import pkgutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ionian import Scope
+from ionian.cli.main import run
+from model_check.progress.playing import play
+from model_check.progress.reading import theorems_of
+from model_check.progress.solving import ClaimProver
+from model_check.prove.prover import Limits
+from proofs.progress import SHIPPED, find_progress, record
+from spec.pre_vote import RaftWithPreVote
+from spec.raft import Raft
+
+RAFT = Scope(node=3, term=4, index=3, value=1)
+ASSUMED = {
+    "choice": "higher_ballot promising proposing accepting",
+    "lone_candidate": "timeout own_crash old_command old_entries own_request own_vote own_victory",
+    "perfect_timers": "disturbance own_crash any_command any_entries "
+    "retry own_request own_vote own_victory",
+    "commit": "live_timeout own_crash later_request later_vote later_reply "
+    "sending storing learning committing",
+}
+BROKEN = {
+    "choice": "Mute Strict Early",
+    "lone_candidate": "Proud Forgetful",
+    "perfect_timers": "Forgetful",
+    "commit": "Stubborn Hopeful OldEntry Heartbeats",
+    "entering": "Doors",
+}
+FALSE = [(name, x) for kind in (ASSUMED, BROKEN) for name in kind for x in kind[name].split()]
+ENDLESS = {("perfect_timers", "disturbance"), ("perfect_timers", "own_crash")}
+"""Their runs need endless terms, so no scope has one."""
+
+
+def without(theorem, name):
+    never = tuple(each for each in theorem.never if each.name != name)
+    fair = tuple(each for each in theorem.fair if each.name != name)
+    assert len(never + fair) == len(theorem.never + theorem.fair) - 1
+    return replace(theorem, never=never, fair=fair)
+
+
+def false_theorem(name, fault):
+    if fault[0].isupper():
+        spec = pkgutil.resolve_name(f"tests.proofs.false_progress:{fault}")
+        return spec, theorems_of(spec)[name]
+    spec = find_progress("paxos" if name == "choice" else "raft")
+    return spec, without(theorems_of(spec)[name], fault)
+
+
+@functools.lru_cache(maxsize=2)
+def prover_of(spec, rules):
+    return ClaimProver(spec, frozenset(map(spec.rule_named, rules)), Limits(timeout=0.3))
+
+
+def stays_open(spec, theorem, *rules):
+    return not all(each.discharged for each in prover_of(spec, rules).outcomes(theorem))
+
+
+@pytest.mark.parametrize(
+    "name",
+    [pytest.param(n, marks=pytest.mark.long if n == "raft" else pytest.mark.slow) for n in SHIPPED],
+)
+def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
+    assert run(["prove", name, "--progress", "--jobs", "1"]) == 0
+    printed = " ".join(capsys.readouterr().out.split())
+    for theorem in theorems_of(find_progress(name)).values():
+        assert theorem.to_json()["says"] in printed
+        assert all(each.words in printed for each in theorem.never + theorem.fair)
+
+
+@pytest.mark.slow
+def test_the_links_of_the_chain_for_raft_hold():
+    spec = find_progress("raft")
+    assert not stays_open(spec, theorems_of(spec)["once_faults_end"])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("name", "fault"), FALSE)
+def test_the_rule_refuses_a_false_theorem(name, fault):
+    assert len(FALSE) == 39
+    assert stays_open(*false_theorem(name, fault))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("name", "fault"), [each for each in FALSE if each not in ENDLESS])
+def test_cpython_refutes_a_false_theorem(name, fault):
+    spec, theorem = false_theorem(name, fault)
+    assert play([spec(RAFT if issubclass(spec, Raft) else None)], theorem, runs=2000).lasso
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("name", "fault"),
+    [
+        ("recovery", "foreign_pre_vote"),
+        ("election", "early_timeout"),
+        ("election", "late_victory"),
+        ("election", "late_entries"),
+        ("first_entry", "opening"),
+        ("once_faults_end", "live_crash"),
+    ],
+)
+def test_the_chain_needs_its_assumptions(name, fault):
+    assert stays_open(*false_theorem(name, fault))
+
+
+@pytest.mark.long
+def test_the_chain_needs_pre_vote():
+    spec = find_progress("raft")
+    assert stays_open(spec, theorems_of(spec)["recovery"], "a pre-vote compares the logs")
+
+
+def test_the_switch_changes_nothing_while_it_is_off():
+    scope = Scope(node=2, term=2, index=1, value=1)
+    plain, switched = Raft(scope), RaftWithPreVote(scope)
+    level = set(plain.initial_states())
+    for _ in range(6):
+        for state in level:
+            assert list(switched.successors(state)) == list(plain.successors(state))
+        level = {after for state in level for _, after in plain.successors(state)}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", SHIPPED)
+def test_cvc5_contradicts_no_query(name):
+    pytest.importorskip("cvc5", reason="pip install -e '.[second-solver]'")
+    answers = list(record.second_opinions(find_progress(name)))
+    assert "sat" not in answers
+    assert answers.count("unsat") >= 0.95 * len(answers)
+    page = Path(record.__file__).with_name("second-solver.md").read_text(encoding="utf-8")
+    assert f"| {name} | {len(answers)} |" in page
