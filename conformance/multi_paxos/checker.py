@@ -29,7 +29,7 @@ from conformance.judging.reads import Reads
 from conformance.judging.violation import sent_before_written
 from conformance.multi_paxos.leases import Leases
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
-from conformance.paxos.acceptors import PROMISE, PaxosChecker, Step
+from conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from conformance.paxos.translation import Translation
 from impl.host import events
 from impl.multi_paxos import Commands, messages
@@ -39,6 +39,7 @@ from model_check.behaviour.wording import counted
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
+from spec.language import Step as TakenStep
 from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
 from spec.paxos import Prepare
 from spec.voting import Acceptor, Ballot
@@ -210,6 +211,8 @@ class Checker(PaxosChecker):
     ) -> None:
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
+        # A read by lease needs the promises for all further slots. An unused one stands for them.
+        needed += self._has_leases
         if needed <= self.slots:
             return
         if needed > MOST_SLOTS:
@@ -239,13 +242,56 @@ class Checker(PaxosChecker):
                 yield ballot, _GRANT, LeaseGrant(a, ballot, until)
 
     def _take(self, event: events.Event, a: Acceptor, step: Step) -> None:
-        ballot, action, m = step
-        if action != _GRANT or self._leases is None:
+        _, action, m = step
+        if action == _GRANT:
+            self._grant(m)
+        else:
             super()._take(event, a, step)
-            return
+
+    def _grant(self, m: LeaseGrant) -> bool:
+        assert self._leases is not None, "only a node with leases votes for one"
+        known = self._leases.earliest[self._host_of(m.acceptor).id]
+        earliest = min(known, self.run.peek("true_time"))  # a late reply goes back in time
         # The disk does not show the promise if the same write has replaced it by a higher one.
-        self.run.take(PROMISE, a, Prepare(ballot))
-        self.search.take(_GRANT, a, ballot, m.until, self._leases.earliest[event.host])
+        self.run.take(PROMISE, m.acceptor, Prepare(m.ballot))
+        return self.search.take(_GRANT, m.acceptor, m.ballot, m.until, earliest)
+
+    def _host_of(self, a: Acceptor) -> CheckedNode:
+        return next(host for n, host in self.hosts.items() if self.translation.acceptor(n) == a)
+
+    def _is_late(self, a: Acceptor, step: Step) -> bool:
+        """A lease vote may be late if another one has replaced it on the disk."""
+        ballot, action, m = step
+        if action != _GRANT:
+            return super()._is_late(a, step)
+        disk = stored(self._host_of(a), a, self.translation, [])
+        return (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
+
+    def _take_earlier(self, a: Acceptor, step: Step) -> bool:
+        """Take a late lease vote before the acceptor's first step that rules it out."""
+        run, (_, action, m) = self.run, step
+        if action != _GRANT:
+            return super()._take_earlier(a, step)
+        position = next((i for i, other in enumerate(run.steps) if _rules_out(other, m)), None)
+        if position is None:
+            return False
+        start = run.marks()[position]
+        later = self.undo(start)
+        if self._grant(m) and run.take_all(later):
+            return True
+        run.back(start)
+        run.take_all(later)
+        return False
+
+
+def _rules_out(step: TakenStep, m: LeaseGrant) -> bool:
+    """Whether a step takes the voter to a higher ballot, or to a longer lease vote."""
+    given = dict(step.arguments)
+    if given.get("a") != m.acceptor:
+        return False
+    if step.action == _GRANT:
+        return (given["b"], given["until"]) > (m.ballot, m.until)
+    return step.action in (PROMISE, VOTE) and given["m"].ballot > m.ballot
 
 
 def _last_slot(m: messages.Message) -> int:
