@@ -99,7 +99,7 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
 def decide(prover: Prover, query: Query, support: Support, seconds: float) -> tuple[str, str]:
     """cvc5's answer to one query, and the last strategy that it has tried."""
     # A strategy that decides a query mostly does so at once.
-    for limit, order, options in product((min(1.0, seconds), seconds), (1, -1), STRATEGIES):
+    for limit, order, options in product(sorted({min(1.0, seconds), seconds}), (1, -1), STRATEGIES):
         answer = ask(script(prover, query, support, order), options, limit)
         if answer != "unknown":
             break

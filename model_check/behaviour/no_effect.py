@@ -18,6 +18,7 @@ from spec.language.live.functions import names_of
 from spec.language.live.marks import mark_of
 from spec.language.live.members import owners_of
 from spec.language.live.reading import Reading, reading_of
+from spec.language.progress_marks import StageMark
 from spec.language.source import find_class_text
 from spec.language.types import SetType
 
@@ -51,8 +52,10 @@ def uncalled_methods(spec: type[Protocol]) -> list[str]:
     named.update(*(re.findall(r"\w+", action.caption) for action in reading.whole.actions))
     for _, name, function in functions:
         named |= names_of(function.__code__) - {name}
-        if mark_of(function):
+        if mark := mark_of(function):
             named.add(name)
+            if isinstance(mark.argument, StageMark):
+                named |= {getattr(helper, "__name__", "") for helper in mark.argument.helpers()}
     unnamed = ((owner, name) for owner, name, _ in functions if name not in named)
     return list(dict.fromkeys(name for owner, name in unnamed if _is_of_spec(reading, owner, name)))
 

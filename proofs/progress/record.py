@@ -30,8 +30,8 @@ from proofs.progress import SHIPPED, find_progress
 from proofs.second_solver import decide
 from spec.language import Protocol
 
-_SECONDS = 2.0
-"""How long Z3, or each strategy of cvc5, may think about one query."""
+_SECONDS, _CVC5_SECONDS = 5.0, 1.0
+"""How long Z3, and each strategy of cvc5, may think about one query."""
 
 
 def record_claims(claims: ClaimProver) -> None:
@@ -86,13 +86,13 @@ def second_opinions(spec: type[Protocol]) -> Iterator[str]:
             asked = queries.of(claim)
             supports = claims.hints.get(Outcome.untried(theorem, claim).name, ((),) * len(asked))
             for query, support in zip(asked, supports, strict=True):
-                yield decide(claims.prover, query, support, _SECONDS)[0]
+                yield decide(claims.prover, query, support, _CVC5_SECONDS)[0]
     prover = Prover(spec, frozenset(), Limits())
     for found in _proof_of_lemmas(spec):
         asked = prover.encoding.queries(found.obligation)
         for query, support in zip(asked, found.support, strict=True):
             if query is not UNTOUCHED:
-                yield decide(prover, query, support, _SECONDS)[0]
+                yield decide(prover, query, support, _CVC5_SECONDS)[0]
 
 
 def table_row(name: str) -> str:
@@ -107,7 +107,7 @@ def _page() -> str:
         "",
         f"`python -m proofs.progress.record --cvc5` gives cvc5 {version('cvc5')} each query of the "
         "rule and of the lemmas",
-        f"that it needs, for {_SECONDS:g} s in each strategy. "
+        f"that it needs, for {_CVC5_SECONDS:g} s in each strategy. "
         "Where cvc5 does not decide, the proof rests on Z3 alone.",
         "",
         "| proof | queries | confirmed | contradicted | not decided |",

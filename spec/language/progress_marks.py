@@ -52,6 +52,13 @@ class StageMark:
     rank: Method | Rises | tuple[Method | Rises, ...] = ()
     unless: Method | None = None
 
+    def helpers(self) -> list[object]:
+        """The helpers that `by` and `rank` name."""
+        found: list[object] = list(self.by.values()) if isinstance(self.by, Mapping) else []
+        for part in self.rank if isinstance(self.rank, tuple | list) else (self.rank,):
+            found += [part.value, part.to] if isinstance(part, Rises) else [part]
+        return found
+
 
 @overload
 def progress(method: F, /) -> F: ...

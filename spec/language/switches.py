@@ -47,8 +47,8 @@ def init_with(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.Action:
 
 
 def at_switches(constants: Mapping[str, int], expr: ir.Expr) -> ir.Expr:
-    """An expression from outside a protocol's IR, with the switches among these constants set."""
-    values = {name: value for name, value in constants.items() if isinstance(value, bool)}
+    """An expression from outside a protocol's IR, at a scope. A dropped switch is off."""
+    values = {n.name: bool(constants.get(n.name)) for n in ir.walk(expr) if is_switch(n)}
     found: ir.Expr = _Setter(values).visit(expr)
     return found
 

@@ -10,7 +10,9 @@ import pytest
 from ionian import Scope
 from ionian.cli.main import run
 from model_check.progress.playing import play
+from model_check.progress.queries import Queries
 from model_check.progress.reading import theorems_of
+from model_check.progress.rule import claims_of
 from model_check.progress.solving import ClaimProver
 from model_check.prove.prover import Limits
 from proofs.progress import SHIPPED, find_progress, record
@@ -32,6 +34,18 @@ BROKEN = {
     "perfect_timers": "Forgetful",
     "commit": "Stubborn Hopeful OldEntry Heartbeats",
     "entering": "Doors",
+}
+FAILS_AT = {
+    "Mute": "promising neither",
+    "Strict": "accepting should help",
+    "Early": "promising should help",
+    "Proud": "own_request neither",
+    "Forgetful": "forget",
+    "Stubborn": "learning neither",
+    "Hopeful": "hope raises the rank",
+    "OldEntry": "committing should help",
+    "Heartbeats": "sending neither",
+    "Doors": "swap stops",
 }
 FALSE = [(name, x) for kind in (ASSUMED, BROKEN) for name in kind for x in kind[name].split()]
 ENDLESS = {("perfect_timers", "disturbance"), ("perfect_timers", "own_crash")}
@@ -55,11 +69,23 @@ def false_theorem(name, fault):
 
 @functools.lru_cache(maxsize=2)
 def prover_of(spec, rules):
-    return ClaimProver(spec, frozenset(map(spec.rule_named, rules)), Limits(timeout=0.3))
+    return ClaimProver(spec, frozenset(map(spec.rule_named, rules)), Limits(timeout=0.1))
 
 
-def stays_open(spec, theorem, *rules):
-    return not all(each.discharged for each in prover_of(spec, rules).outcomes(theorem))
+def stays_open(spec, theorem, *rules, about=""):
+    """Whether a claim is open whose words begin with `about`."""
+    prover = prover_of(spec, rules)
+    queries = Queries(prover.encoding)
+    claims = [claim for claim in claims_of(spec.ir, theorem) if claim.denies.startswith(about)]
+    return not all(prover.decide(theorem, c, queries.of(c)).discharged for c in claims)
+
+
+def is_refused(name, fault):
+    """Whether the rule fails where the fault is."""
+    spec, theorem = false_theorem(name, fault)
+    actions = {never.name: never.parts[0].action for never in theorems_of(spec)[name].never}
+    about = "" if theorem.through else (actions | FAILS_AT).get(fault, "no fair step helps")
+    return stays_open(spec, theorem, about=about)
 
 
 @pytest.mark.parametrize(
@@ -69,9 +95,18 @@ def stays_open(spec, theorem, *rules):
 def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
     assert run(["prove", name, "--progress", "--jobs", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())
+    assert "nothing calls" not in printed
     for theorem in theorems_of(find_progress(name)).values():
         assert theorem.to_json()["says"] in printed
         assert all(each.words in printed for each in theorem.never + theorem.fair)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "words", ["raft", "raft --pre-vote 0", "multi-paxos --leases 1 --acceptors 1"]
+)
+def test_the_same_theorems_hold_in_a_small_scope(words):
+    assert run(["check", *words.split(), "--progress"]) == 0
 
 
 @pytest.mark.slow
@@ -84,7 +119,7 @@ def test_the_links_of_the_chain_for_raft_hold():
 @pytest.mark.parametrize(("name", "fault"), FALSE)
 def test_the_rule_refuses_a_false_theorem(name, fault):
     assert len(FALSE) == 39
-    assert stays_open(*false_theorem(name, fault))
+    assert is_refused(name, fault)
 
 
 @pytest.mark.long
@@ -107,13 +142,15 @@ def test_cpython_refutes_a_false_theorem(name, fault):
     ],
 )
 def test_the_chain_needs_its_assumptions(name, fault):
-    assert stays_open(*false_theorem(name, fault))
+    assert is_refused(name, fault)
 
 
 @pytest.mark.long
 def test_the_chain_needs_pre_vote():
     spec = find_progress("raft")
-    assert stays_open(spec, theorems_of(spec)["recovery"], "a pre-vote compares the logs")
+    assert stays_open(
+        spec, theorems_of(spec)["recovery"], "a pre-vote compares the logs", about="timeout"
+    )
 
 
 def test_the_switch_changes_nothing_while_it_is_off():

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from spec.language import ir
+from spec.language.ir import Helper, Property
 from spec.language.live.functions import ABSENT, Definition
 from spec.language.live.snapshots import Snapshot
 from spec.language.types import Type
@@ -31,9 +32,9 @@ class Reading:
     snapshots: tuple[Snapshot, ...] = ()
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
-    helpers: dict[str, ir.Helper] = field(default_factory=dict)
+    helpers: dict[str, Helper] = field(default_factory=dict)
     """The methods that return a value, also those that only a proof of progress uses."""
-    theorems: tuple[ir.Property, ...] = ()
+    theorems: tuple[Property, ...] = ()
     """The methods marked `@progress`."""
 
     def definitions(self) -> Iterator[Definition]:
