@@ -85,7 +85,7 @@ class RaftCommit(RaftFigure2):
 
     @progress(never=(RaftFigure2.own_crash, *LATER_TERMS), weakly_fair=opening, uses=ABOUT_ENTRIES)
     def first_entry(self, leader: Node, term: Term, live: Quorum[Node]) -> tuple[bool, bool]:
-        """With the switch `pre_vote`, the leader of the highest live term gets an entry of that term."""
+        """With `pre_vote`, the leader of the highest live term gets an entry of that term."""
         is_in_charge = self.is_in_charge(leader, term, live)
         return self.pre_vote and is_in_charge, is_in_charge and self.is_open(leader)
 
