@@ -19,8 +19,11 @@ from model_check.progress.theorems import Theorem
 from spec.language import Protocol, State, Step, ir
 
 RUNS = 40
-"""The number of runs before PROVED."""
-_WALKS_FOR_A_RUN, _WALK, _ROUNDS, _INSTANCES = 8, 50, 50, 150
+"""The most runs of a theorem before PROVED. A theorem with a rare start gets fewer."""
+_USUAL_WALKS, _WALKS_FOR_A_RUN = 1.5, 12
+"""The walks for each wanted run. There are more of them while no run has reached the goal."""
+_WALK, _ROUNDS, _INSTANCES = 50, 50, 150
+"""The most steps of a walk, rounds of a run, and choices of parameters to try in a state."""
 
 
 @dataclass(frozen=True)
@@ -40,7 +43,9 @@ def play(scopes: Sequence[Protocol], theorem: Theorem, runs: int = RUNS, seed: i
     dice = random.Random(seed)
     players = [_Player(with_all_variables(protocol), theorem, dice) for protocol in scopes]
     started = reached = 0
-    for player in itertools.islice(itertools.cycle(players), runs * _WALKS_FOR_A_RUN):
+    for walk, player in zip(range(runs * _WALKS_FOR_A_RUN), itertools.cycle(players)):
+        if reached and walk >= runs * _USUAL_WALKS:
+            break
         for instance, run in player.starts():
             started += 1
             found = player.finish(instance, run)
