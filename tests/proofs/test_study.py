@@ -105,6 +105,8 @@ def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
 KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.ir)} | {
     "is_quorum",
     "leader_commit",
+    "pre_vote",
+    "first_entry",
 }
 
 
