@@ -24,6 +24,7 @@ _USUAL_WALKS, _WALKS_FOR_A_RUN = 1.5, 12
 """The walks for each wanted run. There are more of them while no run has reached the goal."""
 _WALK, _ROUNDS, _INSTANCES = 50, 50, 150
 """The most steps of a walk, rounds of a run, and choices of parameters to try in a state."""
+_OF_LOCAL, _OF_RECEIVING = (0.1, 0.3, 1), (0.2, 1, 1, 1, 1, 1)
 
 
 @dataclass(frozen=True)
@@ -57,6 +58,10 @@ def play(scopes: Sequence[Protocol], theorem: Theorem, runs: int = RUNS, seed: i
     return Played(started, reached)
 
 
+def _is_local(action: ir.Action) -> bool:
+    return not any(isinstance(binder.domain, ir.SetDomain) for binder in action.parameters)
+
+
 @dataclass
 class _Run:
     initial: State
@@ -82,7 +87,11 @@ class _Player:
         if not self.initial:
             return
         # With equal weights, crashes and timeouts would undo all work. So each walk has its own.
-        self.weights = {a.name: self.dice.choice((0.05, 1, 1)) for a in self.protocol.ir.actions}
+        # Deep states need many messages, so a step that receives one is seldom made rare.
+        self.weights = {
+            action.name: self.dice.choice(_OF_LOCAL if _is_local(action) else _OF_RECEIVING)
+            for action in self.protocol.ir.actions
+        }
         run, found = _Run(self.dice.choice(self.initial), []), 0
         while len(run.steps) < _WALK and self._any_step(run, None):
             pass

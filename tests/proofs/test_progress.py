@@ -20,6 +20,15 @@ from spec.pre_vote import RaftWithPreVote
 from spec.raft import Raft
 
 RAFT = Scope(node=3, term=4, index=3, value=1)
+SMALLER = {
+    "old_entries": RAFT.replace(term=2, index=1),
+    "any_entries": RAFT.replace(term=3, index=1),
+    "any_command": RAFT.replace(node=2, term=3, index=1),
+    **dict.fromkeys(
+        ["live_timeout", "storing", "Stubborn", "Heartbeats"], RAFT.replace(node=2, term=2, index=2)
+    ),
+}
+"""The scopes in which rare runs are found sooner."""
 ASSUMED = {
     "choice": "higher_ballot promising proposing accepting",
     "lone_candidate": "timeout own_crash old_command old_entries own_request own_vote own_victory",
@@ -126,7 +135,8 @@ def test_the_rule_refuses_a_false_theorem(name, fault):
 @pytest.mark.parametrize(("name", "fault"), [each for each in FALSE if each not in ENDLESS])
 def test_cpython_refutes_a_false_theorem(name, fault):
     spec, theorem = false_theorem(name, fault)
-    assert play([spec(RAFT if issubclass(spec, Raft) else None)], theorem, runs=2000).lasso
+    scope = SMALLER.get(fault, RAFT) if issubclass(spec, Raft) else None
+    assert play([spec(scope)], theorem, runs=2000).lasso
 
 
 @pytest.mark.long
