@@ -46,6 +46,7 @@ Also in this folder:
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
 - `optional_parts.py`: switches that scopes and subclasses need not know.
 - `dropping.py`: the actions and switches that a variant leaves out.
+- `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.
 - `source.py`, `errors.py`: places and errors.
 """
@@ -55,6 +56,7 @@ from spec.language.configurations import configuration
 from spec.language.context import Scope
 from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
 from spec.language.ladder import Rung
+from spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
 from spec.language.protocol import (
     Protocol,
     State,
@@ -147,12 +149,17 @@ __all__ = [
     "leads_to",
     "lemma",
     "may_end",
+    "meanwhile",
     "next_in_ring",
     "previous_in_ring",
+    "progress",
     "quorums",
     "record",
     "refines",
     "require",
+    "rises",
+    "stage",
+    "steps_of",
     "subsets",
     "witness",
 ]

@@ -1,0 +1,136 @@
+"""Writes the files of this folder anew: `python -m proofs.progress.record SPEC`.
+
+The two ledgers keep a small support for each query of a claim, and of a lemma that a claim needs.
+With `--cvc5`, the second solver answers these queries, and the result is `second-solver.md`.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+from importlib.metadata import version
+from pathlib import Path
+
+import click
+
+from model_check.behaviour.files import write_file
+from model_check.progress import ledger
+from model_check.progress.queries import Queries
+from model_check.progress.reading import selected
+from model_check.progress.rule import claims_of
+from model_check.progress.solving import ClaimProver, Outcome
+from model_check.prove.ledger import ledger_of, ledger_text, read_ledger
+from model_check.prove.obligations import UNTOUCHED
+from model_check.prove.processes import IN_THIS_PROCESS
+from model_check.prove.proof import Selection, prove
+from model_check.prove.prover import Discharge, Limits, Prover, Support
+from proofs.ledger import worth_keeping
+from proofs.progress import SHIPPED, find_progress
+from proofs.second_solver import decide
+from spec.language import Protocol
+
+_SECONDS, _CVC5_SECONDS = 5.0, 1.0
+"""How long Z3, and each strategy of cvc5, may think about one query."""
+
+
+def record_claims(claims: ClaimProver) -> None:
+    """Write the ledger of the claims. A support that is new is made as small as possible."""
+    spec, prover, hints = claims.spec, claims.prover, dict[str, tuple[Support, ...]]()
+    for theorem in selected(spec):
+        queries = Queries(claims.encoding)
+        for claim in claims_of(spec.ir, theorem):
+            asked = queries.of(claim)
+            found = claims.decide(theorem, claim, asked)
+            if not found.discharged:
+                raise click.ClickException(f"open: {found.name}")
+            known = claims.hints.get(found.name, ())
+            hints[found.name] = tuple(
+                support if support in (*known, ()) else prover.minimal(query, support, 0.1)
+                for query, support in zip(asked, found.support, strict=True)
+            )
+    write_file(ledger.ledger_of(spec), ledger.ledger_text(hints))
+
+
+def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
+    """The obligations of the lemmas that the ledger of the claims names, and of what they need."""
+    supports = [support for each in ledger.read_hints(spec).values() for support in each]
+    used = tuple(sorted({name for support in supports for name in support}))
+    if not used:
+        return ()
+    limits = Limits(_SECONDS)
+    found = prove(lambda: spec, selection=Selection(used), limits=limits, jobs=IN_THIS_PROCESS)
+    if unproved := [f"{each.obligation.action}/{each.obligation.lemma}" for each in found.open]:
+        raise click.ClickException(f"open: {', '.join(unproved)}")
+    return found.outcomes
+
+
+def record_lemmas(spec: type[Protocol]) -> None:
+    """Write the ledger of the lemmas, without what the class inherits."""
+    prover, hints, kept = Prover(spec, frozenset(), Limits()), read_ledger(spec), []
+    for found in worth_keeping(spec, list(_proof_of_lemmas(spec))):
+        hint, support = hints.get(found.obligation), found.support
+        if hint is None or hint.support != support:
+            pairs = zip(prover.encoding.queries(found.obligation), support, strict=True)
+            support = tuple(prover.core(query, used, _SECONDS) for query, used in pairs)
+        kept.append(replace(found, support=support))
+    write_file(ledger_of(spec), ledger_text(spec, kept, seed=0))
+
+
+def second_opinions(spec: type[Protocol]) -> Iterator[str]:
+    """cvc5's answer to each query of the claims and of their lemmas. `unsat` confirms it."""
+    claims = ClaimProver(spec, frozenset(), Limits())
+    for theorem in selected(spec):
+        queries = Queries(claims.encoding)
+        for claim in claims_of(spec.ir, theorem):
+            asked = queries.of(claim)
+            supports = claims.hints.get(Outcome.untried(theorem, claim).name, ((),) * len(asked))
+            for query, support in zip(asked, supports, strict=True):
+                yield decide(claims.prover, query, support, _CVC5_SECONDS)[0]
+    prover = Prover(spec, frozenset(), Limits())
+    for found in _proof_of_lemmas(spec):
+        asked = prover.encoding.queries(found.obligation)
+        for query, support in zip(asked, found.support, strict=True):
+            if query is not UNTOUCHED:
+                yield decide(prover, query, support, _CVC5_SECONDS)[0]
+
+
+def table_row(name: str) -> str:
+    """The line of a shipped proof in `second-solver.md`."""
+    found = Counter(second_opinions(find_progress(name)))
+    return f"| {name} | {found.total()} | {found['unsat']} | {found['sat']} | {found['unknown']} |"
+
+
+def _page() -> str:
+    lines = [
+        "# A second solver confirms the proofs of progress",
+        "",
+        f"`python -m proofs.progress.record --cvc5` gives cvc5 {version('cvc5')} each query of the "
+        "rule and of the lemmas",
+        f"that it needs, for {_CVC5_SECONDS:g} s in each strategy. "
+        "Where cvc5 does not decide, the proof rests on Z3 alone.",
+        "",
+        "| proof | queries | confirmed | contradicted | not decided |",
+        "|---|---|---|---|---|",
+        *map(table_row, SHIPPED),
+    ]
+    return "\n".join(lines) + "\n"
+
+
+@click.command()
+@click.argument("specs", nargs=-1)
+@click.option("--cvc5", "asks_cvc5", is_flag=True, help="Ask cvc5 about the shipped proofs.")
+def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
+    """Write the ledgers of some proofs of progress."""
+    if not specs and not asks_cvc5:
+        raise click.UsageError("name a proof, or write --cvc5")
+    for spec in specs:
+        claims = ClaimProver(find_progress(spec), frozenset(), Limits(_SECONDS))
+        record_claims(claims)
+        record_lemmas(claims.spec)
+    if asks_cvc5:
+        write_file(Path(__file__).with_name("second-solver.md"), _page())
+
+
+if __name__ == "__main__":
+    main()
