@@ -11,6 +11,7 @@ checker demands more of a node:
   that was chosen. After a restart the state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
 - *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
+  A read by lease must be a step of the spec instead (`leases.py`).
 
 In the spec a promise is one message for each slot of the scope, so a run starts with few slots.
 When they are used up, its steps are taken again with twice as many. Slots are independent, so the
@@ -21,12 +22,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
-from conformance.judging.checker import HUGE, WrongEvent
+from conformance.judging.checker import HUGE, Cells, WrongEvent
 from conformance.judging.reads import Reads
 from conformance.judging.violation import sent_before_written
+from conformance.multi_paxos.leases import Leases
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
-from conformance.paxos.acceptors import PaxosChecker
+from conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from conformance.paxos.translation import Translation
 from impl.host import events
 from impl.multi_paxos import Commands, messages
@@ -36,13 +39,17 @@ from model_check.behaviour.wording import counted
 from spec.consensus import Value
 from spec.consensus_log import Slot
 from spec.language import Scope
-from spec.multi_paxos import Accept, MultiPaxos
-from spec.voting import Ballot
+from spec.language import Step as TakenStep
+from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
+from spec.paxos import Prepare
+from spec.voting import Acceptor, Ballot
 
 SLOTS = 8
 """The number of slots in the spec at the start of a run."""
 MOST_SLOTS = 1 << 17
 """A run is checked up to this slot."""
+_GRANT = "vote_for_lease"
+"""Steps of one ballot are taken in the order of their names, so this one follows the phases."""
 _REPORTS = (messages.Accept, messages.Accepted, messages.Commit, messages.Behind)
 """These messages must have a `commit_index`, so that a rename cannot turn its check off."""
 
@@ -57,7 +64,9 @@ class Checker(PaxosChecker):
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
+        self._has_leases = any(host.config.lease_ticks for host in hosts.values())
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
+        self._leases = Leases(hosts, self.search, translation) if self._has_leases else None
         self.reads = Reads(
             hosts,
             lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums),
@@ -72,6 +81,8 @@ class Checker(PaxosChecker):
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
         self.reads.observe(event)
+        if self._leases is not None:
+            self._leases.read_clock(event)
         match event:
             case events.BeginWrite(messages=sent):
                 self._check(event, sent, [])
@@ -84,6 +95,8 @@ class Checker(PaxosChecker):
                 self.reads.asked(context, len(self._chosen), event.host)
             case events.Deliver(message=messages.Propose() as forwarded):
                 self.arrived.update(forwarded.commands)
+        if self._leases is not None:
+            self._leases.follow(event, self._chosen)
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
@@ -102,6 +115,8 @@ class Checker(PaxosChecker):
 
     def _empty_run(self, translation: Translation) -> Run:
         scope = Scope(acceptor=len(self.hosts), ballot=HUGE, slot=self.slots, value=HUGE)
+        if self._has_leases:
+            scope = scope.replace(leases=1, time=HUGE)
         return Run(MultiPaxos(scope, quorums={"acceptor": translation.quorum_system}))
 
     def _check(
@@ -163,8 +178,10 @@ class Checker(PaxosChecker):
         for answer in ready.read_states:
             if wrong := self.reads.misdirected(event.host, answer.context, event.host):
                 raise WrongEvent(wrong)
-        if wrong := self.reads.wrong(event.host, ready.read_states):
-            raise WrongEvent(wrong)
+            if wrong := self.reads.wrong(event.host, [answer]):
+                if self._leases is None:
+                    raise WrongEvent(wrong)
+                self._leases.check_answer(event.host, answer, wrong)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:
         """A node applies the commands that were chosen, in the order of their slots."""
@@ -194,6 +211,8 @@ class Checker(PaxosChecker):
     ) -> None:
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
+        # A read by lease needs the promises for all further slots. An unused one stands for them.
+        needed += self._has_leases
         if needed <= self.slots:
             return
         if needed > MOST_SLOTS:
@@ -206,6 +225,73 @@ class Checker(PaxosChecker):
         taken = wider.take_all(self.run.steps)
         assert taken, "slots are independent"
         self.run = self.search.run = wider
+
+    # --- Lease votes are steps of an acceptor, like promises and votes
+
+    def _step_for(self, sent: tuple[str, Any]) -> Step:
+        variable, m = sent
+        return (m.ballot, _GRANT, m) if variable == "lease_grants" else super()._step_for(sent)
+
+    def _steps_to(self, a: Acceptor, changed: Cells) -> Iterable[Step]:
+        yield from super()._steps_to(a, changed)
+        names = ("bound_to", "bound_until")
+        if self._has_leases and any((name, (a,)) in changed for name in names):
+            vote: list[Any] = [changed.get((name, (a,)), self.run.peek(name, a)) for name in names]
+            ballot, until = vote
+            if ballot is not None:
+                yield ballot, _GRANT, LeaseGrant(a, ballot, until)
+
+    def _take(self, event: events.Event, a: Acceptor, step: Step) -> None:
+        _, action, m = step
+        if action == _GRANT:
+            self._grant(m)
+        else:
+            super()._take(event, a, step)
+
+    def _grant(self, m: LeaseGrant) -> bool:
+        assert self._leases is not None, "only a node with leases votes for one"
+        known = self._leases.earliest[self._host_of(m.acceptor).id]
+        earliest = min(known, self.run.peek("true_time"))  # a late reply goes back in time
+        # The disk does not show the promise if the same write has replaced it by a higher one.
+        self.run.take(PROMISE, m.acceptor, Prepare(m.ballot))
+        return self.search.take(_GRANT, m.acceptor, m.ballot, m.until, earliest)
+
+    def _host_of(self, a: Acceptor) -> CheckedNode:
+        return next(host for n, host in self.hosts.items() if self.translation.acceptor(n) == a)
+
+    def _is_late(self, a: Acceptor, step: Step) -> bool:
+        """A lease vote may be late if another one has replaced it on the disk."""
+        ballot, action, m = step
+        if action != _GRANT:
+            return super()._is_late(a, step)
+        disk = stored(self._host_of(a), a, self.translation, [])
+        return (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
+
+    def _take_earlier(self, a: Acceptor, step: Step) -> bool:
+        """Take a late lease vote before the acceptor's first step that rules it out."""
+        run, (_, action, m) = self.run, step
+        if action != _GRANT:
+            return super()._take_earlier(a, step)
+        position = next((i for i, other in enumerate(run.steps) if _rules_out(other, m)), None)
+        if position is None:
+            return False
+        start = run.marks()[position]
+        later = self.undo(start)
+        if self._grant(m) and run.take_all(later):
+            return True
+        run.back(start)
+        run.take_all(later)
+        return False
+
+
+def _rules_out(step: TakenStep, m: LeaseGrant) -> bool:
+    """Whether a step takes the voter to a higher ballot, or to a longer lease vote."""
+    given = dict(step.arguments)
+    if given.get("a") != m.acceptor:
+        return False
+    if step.action == _GRANT:
+        return (given["b"], given["until"]) > (m.ballot, m.until)
+    return step.action in (PROMISE, VOTE) and given["m"].ballot > m.ballot
 
 
 def _last_slot(m: messages.Message) -> int:

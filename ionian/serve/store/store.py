@@ -8,7 +8,7 @@ from typing import TypeAlias, TypedDict, TypeVar
 
 from msgspec import DecodeError, msgpack
 
-from ionian import LongWork
+from ionian import Copy, LongWork
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import has_put
 from ionian.serve.api.errors import Error, EtcdError
@@ -69,6 +69,8 @@ class Store:
 
     def range(self, request: pb.RangeRequest) -> bytes | LongWork[bytes]:
         """The encoded response to a Range."""
+        if ranges.is_simple(request):
+            return ranges.answer_simply(self.keyspace, request.key)
         effort = ranges.effort(self.keyspace, request)
         return paced(effort, lambda: b"".join(ranges.answer(self.keyspace, request)))
 
@@ -84,12 +86,12 @@ class Store:
             command = commands.decode(encoded)
         except DecodeError as error:  # to go on without it would part this member from the others
             raise SystemExit(f"the log has a command of a later release ({error})") from None
+        if type(command) is commands.Put:  # most commands are, and none is long
+            return self._result(command)
         return paced(self._effort(command), partial(self._result, command))
 
     def _effort(self, command: Command) -> int:
         match command:
-            case commands.Put():
-                return 0
             case commands.DeleteRange():
                 deletion = pb.DeleteRangeRequest.FromString(command.request)
                 return self.keyspace.count(deletion.key, deletion.range_end)
@@ -203,18 +205,21 @@ class Store:
 
     # --- Snapshots
 
-    def snapshot(self) -> _Saved:
-        """The state as plain values."""
+    def snapshot(self) -> Copy:
+        """The state as plain values. Commands go on while it is written."""
         leases = self.leases
-        return _Saved(
+        saved = _Saved(
             format=_FORMAT,
             keyspace=self.keyspace.snapshot(),
-            leases=[(x.id, x.ttl, x.renewal, x.renewed_at, x.keys) for x in leases.by_id.values()],
+            leases=[
+                (x.id, x.ttl, x.renewal, x.renewed_at, set(x.keys)) for x in leases.by_id.values()
+            ],
             timing=(leases.renewals, leases.term, leases.term_began_at),
             members=msgpack.encode(self.members),
-            wanted_voters=self.wanted_voters,
-            alarms=self.alarms,
+            wanted_voters=set(self.wanted_voters),
+            alarms=set(self.alarms),
         )
+        return Copy(saved)
 
     def restore(self, saved: _Saved) -> None:
         """Take the state of a snapshot."""
