@@ -214,7 +214,7 @@ def _commands(found: Found) -> str:
         )
         parts.append(
             f"`ionian check raft`: {times}, {result['verdict']}, {result['distinct_states']:,} "
-            f"distinct states; witnesses not reached: {missed}."
+            f"boxes; witnesses not reached: {missed}."
         )
     if "break" in found.commands:
         wall, result = found.commands["break"]
@@ -268,7 +268,9 @@ def render(found: Found) -> str:
     large = sorted((e for e in found.explorations if e.states > _LARGE), key=lambda e: e.space.name)
     rows = [(e.space.name, e.explorer, str(e.workers), f"{e.rate:,.0f}", _memory(e)) for e in large]
     commands = [
-        f"`ionian {name} raft` takes {wall:.1f} s" for name, (wall, _) in found.commands.items()
+        f"`ionian {name} raft` takes {wall:.1f} s"
+        for name, (wall, _) in found.commands.items()
+        if name != "check"  # `against_release` has that figure
     ]
     return found.page(
         _PAGE,

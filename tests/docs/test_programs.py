@@ -33,6 +33,9 @@ SMALLER = {
     "-m tests.conformance.mutants --write": (
         "-m tests.conformance.mutants --write 'one vote too few'"
     ),
+    "-m tests.model_check.explore.boxes.random_clusters 0 500": (
+        "-m tests.model_check.explore.boxes.random_clusters 0 2"
+    ),
     "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
     "-m tests.model_check.traces.random_traces 10000": (
         "-m tests.model_check.traces.random_traces 30"

@@ -51,7 +51,7 @@ class ManyMessages(Exception):
 
 
 @functools.cache
-def loops(mode: str | None) -> Callable[..., int]:
+def loops(_mode: str | None) -> Callable[..., int]:
     """The compiled loops, for a value of IONIAN_PROGRAM. All searches of a process share them."""
     return compiled(commands.run)
 
