@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable
+from functools import partial
 
 from rich.console import Console
 from rich.text import Text
@@ -14,28 +15,35 @@ from model_check.behaviour.wording import counted, duration, number
 from model_check.explore.thorough import Climb
 from spec.language import Rung
 
+_WIDEST_SCOPE = 31
+"""With wider headings, a row must be tighter to fit into 80 columns."""
+
 
 def print_rung(out: Console, climb: Climb, rung: Rung) -> None:
     """Print the row of the rung that has just ended. The first row comes with the headings."""
     names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}
     result = climb.results[-1]
+    is_tight = len("  ".join(headings.values())) > _WIDEST_SCOPE
+    row = partial(_row, " " if is_tight else "  ")
     unit = "boxes" if result.boxes else "states"
     if len(climb.results) == 1:
         removed = [word for rule in climb.origin.without for word in ("--without", rule)]
         put(out, shlex.join([climb.origin.spec, "--thorough", *removed]), 0, style="bold")
-        out.print(_row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
+        out.print(row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
     sizes = (f"{rung.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
     tests = f", tests {counted(len(rung.shows), 'new rule')}" if rung.shows else ""
+    if is_tight and rung.shows:
+        tests = f", {counted(len(rung.shows), 'rule')}"
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
     if result.boxes != climb.results[0].boxes:
         verdict += f" (counts {unit})"
     seconds = duration(result.compile_seconds + result.seconds)
-    out.print(_row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
+    out.print(row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
 
 
-def _row(sizes: Iterable[str], states: str, seconds: str, verdict: str) -> Text:
-    return Text("  ".join([*sizes, f"{states:>11}", f"{seconds:>7}", verdict]))
+def _row(gap: str, sizes: Iterable[str], states: str, seconds: str, verdict: str) -> Text:
+    return Text(gap.join([*sizes, f"{states:>11}", f"{seconds:>7}", verdict]))
 
 
 def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool = False) -> None:
