@@ -9,10 +9,12 @@ import pytest
 
 from ionian import Scope
 from ionian.cli.main import run
+from model_check.behaviour.trace import Origin, Trace
 from model_check.progress.playing import play
 from model_check.progress.queries import Queries
 from model_check.progress.reading import theorems_of
 from model_check.progress.rule import claims_of
+from model_check.progress.runs import instances
 from model_check.progress.solving import ClaimProver
 from model_check.prove.prover import Limits
 from proofs.progress import SHIPPED, find_progress, record
@@ -21,12 +23,9 @@ from spec.raft import Raft
 
 RAFT = Scope(node=3, term=4, index=3, value=1)
 SMALLER = {
-    "old_entries": RAFT.replace(term=2, index=1),
     "any_entries": RAFT.replace(term=3, index=1),
     "any_command": RAFT.replace(node=2, term=3, index=1),
-    **dict.fromkeys(
-        ["live_timeout", "storing", "Stubborn", "Heartbeats"], RAFT.replace(node=2, term=2, index=2)
-    ),
+    **dict.fromkeys(["storing", "Stubborn", "Heartbeats"], RAFT.replace(node=2, term=2, index=2)),
 }
 """The scopes in which rare runs are found sooner."""
 ASSUMED = {
@@ -59,6 +58,8 @@ FAILS_AT = {
 FALSE = [(name, x) for kind in (ASSUMED, BROKEN) for name in kind for x in kind[name].split()]
 ENDLESS = {("perfect_timers", "disturbance"), ("perfect_timers", "own_crash")}
 """Their runs need endless terms, so no scope has one."""
+UNPLAYED = {*ENDLESS, ("commit", "live_timeout"), ("lone_candidate", "old_entries")}
+"""After a live timeout, a fair reply is forbidden. The last one is rare, and has its own test."""
 
 
 def without(theorem, name):
@@ -132,7 +133,7 @@ def test_the_rule_refuses_a_false_theorem(name, fault):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("name", "fault"), [each for each in FALSE if each not in ENDLESS])
+@pytest.mark.parametrize(("name", "fault"), [each for each in FALSE if each not in UNPLAYED])
 def test_cpython_refutes_a_false_theorem(name, fault):
     spec, theorem = false_theorem(name, fault)
     scope = SMALLER.get(fault, RAFT) if issubclass(spec, Raft) else None
@@ -161,6 +162,23 @@ def test_the_chain_needs_pre_vote():
     assert stays_open(
         spec, theorems_of(spec)["recovery"], "a pre-vote compares the logs", about="timeout"
     )
+
+
+@pytest.mark.slow
+def test_a_lone_candidate_loses_if_an_old_entry_overtakes_its_request():
+    spec, theorem = false_theorem("lone_candidate", "old_entries")
+    protocol = spec(RAFT.replace(term=2, index=1))
+    (initial,), steps = protocol.initial_states(), []
+    for words in (
+        *("timeout(n=n1", "handle_request_vote(n=n2", "handle_vote_reply(n=n1", "become_leader"),
+        *("client_request", "append_entries(n=n1, peer=n2, last=1", "timeout(n=n3", "timeout(n=n3"),
+        *("handle_append_entries(n=n2", "handle_request_vote(n=n2"),
+    ):
+        possible = protocol.successors(steps[-1][1] if steps else initial)
+        steps.append([each for each in possible if str(each[0]).startswith(words)][-1])
+    trace = Trace(Origin.of(protocol), initial, tuple(steps), loop=len(steps))
+    for stated, is_false in ((theorem, True), (theorems_of(spec)[theorem.name], False)):
+        assert any(each.refutation(trace, 8) for each in instances(protocol, stated)) == is_false
 
 
 def test_the_switch_changes_nothing_while_it_is_off():
