@@ -25,7 +25,7 @@ RAFT = Scope(node=3, term=4, index=3, value=1)
 SMALLER = {
     "any_entries": RAFT.replace(term=3, index=1),
     "any_command": RAFT.replace(node=2, term=3, index=1),
-    **dict.fromkeys(["storing", "Stubborn", "Heartbeats"], RAFT.replace(node=2, term=2, index=2)),
+    **dict.fromkeys(["storing", "Heartbeats"], RAFT.replace(node=2, term=2, index=2)),
 }
 """The scopes in which rare runs are found sooner."""
 ASSUMED = {
