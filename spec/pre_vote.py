@@ -8,7 +8,8 @@ the class has exactly the states and steps of `raft.py`. With it on, there are t
 - **The entry that opens a term.** A new leader appends an entry without waiting for a client. Else
   it might never commit the entries of earlier terms (section 5.4.2 of the paper).
 
-Neither matters to safety. `ionian prove raft --progress` shows what they are for.
+Each step is also one of `deployed_raft.py`: a `timeout`, an `adopt_term` or a `client_request`.
+`ionian prove raft --progress` shows what they are for.
 """
 
 from __future__ import annotations

@@ -67,7 +67,10 @@ def explain(reference: str, name: str, limits: Limits, json_file: Path | None) -
         write_json(json_file, found.to_json())
         print_why(out, found)
         return EXIT_STATUS["not_proved"] if found.open else 0
-    owners = {p.name: t for t in selected(spec) for p in (t, *t.stages, *t.meanwhile)}
+    owners = {theorem.name: theorem for theorem in selected(spec)}
+    for each in list(owners.values()):
+        conditions = (*each.meanwhile, *(stage.condition for stage in each.stages))
+        owners |= {condition.name: each for condition in conditions}
     if name not in owners:
         instead = nearest_or(name, owners, "--why without a name lists them")
         raise SpecError(f"{spec.ir.name} has no theorem or stage `{name}`; {instead}")

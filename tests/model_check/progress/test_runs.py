@@ -95,7 +95,7 @@ def random_proof(dice):
 @pytest.mark.long
 def test_no_random_proof_passes_for_a_false_theorem(load_spec):
     seen = set()
-    for seed in range(100):
+    for seed in range(250):
         spec = load_spec(random_proof(random.Random(seed))).P
         is_false = check(spec(), engine="interpreter", deadlock=False).verdict == "violated"
         assert (check_progress(spec()).verdict == "violated") == is_false, seed
