@@ -5,6 +5,7 @@ import pytest
 from benchmarks import runtime
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "row",
     [

@@ -11,6 +11,7 @@ from benchmarks import throughput
 from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 @pytest.mark.parametrize("faulty", [True, False])
 def test_a_simulation_has_the_same_events_each_time(protocol, faulty):
@@ -26,6 +27,7 @@ def test_a_simulation_has_the_same_events_each_time(protocol, faulty):
     assert int(first[0]) > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["chaos", "simulation"])
 @pytest.mark.parametrize("name", throughput.IMPLEMENTATIONS)
 def test_a_checked_run_has_the_same_events_each_time(name, kind):

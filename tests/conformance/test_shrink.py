@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -23,6 +24,7 @@ def needing(needed):
     return failing
 
 
+@pytest.mark.slow
 @given(
     st.lists(st.integers(0, 9), max_size=40),
     st.lists(st.integers(0, 9), min_size=1, max_size=5),

@@ -66,6 +66,7 @@ def test_commands_are_found_in_prose_blocks_and_help():
     assert some <= set(COMMANDS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [pytest.param(c, marks=() if c.startswith(QUICK) else pytest.mark.long) for c in COMMANDS],

@@ -104,6 +104,7 @@ def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, exampl
     assert "--suggest" not in printed, "no lemma replaces a rule"
 
 
+@pytest.mark.slow
 def test_each_lemma_is_needed(load_spec: Load) -> None:
     methods = [
         m

@@ -128,6 +128,7 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
     assert verdict.partition(" (")[0] in shown
 
 
+@pytest.mark.slow
 def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
     monkeypatch.setattr(Log, "is_up_to_date", lambda log, last_index, last_term: True)
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1

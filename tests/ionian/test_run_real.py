@@ -36,6 +36,7 @@ def real(tmp_path, monkeypatch):
     return real
 
 
+@pytest.mark.slow
 def test_a_short_run_with_every_fault(real, tmp_path, capsys):
     status, found = real("--history", str(tmp_path / "history"))
     assert (status, found["history"], found["trace"]) == (0, "linearizable", "valid")
@@ -60,6 +61,7 @@ BUGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("finding", BUGS)
 def test_a_bug_is_found(real, monkeypatch, capsys, finding):
     program = f"from impl.runtime.testing.member import *; {BUGS[finding]}; asyncio.run(main())"

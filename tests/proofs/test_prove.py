@@ -468,6 +468,7 @@ def test_raft_is_not_proved_without_a_rule(
     assert f"\n{action} does not preserve {name}:\n" in out
 
 
+@pytest.mark.slow
 def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
     """Without the rule an action has more paths; this lemma needs no rule there, but what the
     ledger names for it.
@@ -521,6 +522,7 @@ def test_every_action_can_be_taken_where_all_lemmas_hold(protocol: type[Protocol
     assert all(coverage.enabled for coverage in result.coverage.values())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)])
 def test_no_action_is_excluded_by_the_lemmas(protocol: type[Protocol]) -> None:
     """In the encoding: axioms, lemmas and theorems leave each action a path that is not refuted."""

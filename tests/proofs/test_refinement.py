@@ -97,6 +97,7 @@ def test_refinements_stand_among_the_obligations() -> None:
 # --- The lemmas that the refinements rest on
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "protocol",
     [
@@ -248,6 +249,7 @@ def test_a_small_cluster_shows_the_step_that_the_abstract_protocol_does_not_have
         assert cti.images[0] not in judge.abstract.initial_states()
 
 
+@pytest.mark.slow
 def test_the_command_shows_what_becomes_of_the_abstract_state(
     tmp_path, capsys, monkeypatch
 ) -> None:

@@ -26,6 +26,7 @@ def read_back(text: str) -> z3.CheckSatResult:
     return solver.check()
 
 
+@pytest.mark.slow
 def test_paxos_read_back():
     """Every query of Paxos is a complete script that Z3 finds unsatisfiable."""
     prover, known = Prover(PaxosProof, frozenset(), Limits()), supports(PaxosProof)
@@ -36,6 +37,7 @@ def test_paxos_read_back():
             assert read_back(script(prover, query, support)) == z3.unsat
 
 
+@pytest.mark.slow
 def test_raft_read_back():
     """Enumerations and sequences too: one action of Raft."""
     prover, known = Prover(RaftProof, frozenset(), Limits()), supports(RaftProof)

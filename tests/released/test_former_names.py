@@ -84,6 +84,7 @@ def test_prove_writes_queries_and_graphs(in_empty_folder, capsys):
     assert '"{lemma}" -> "{needs}";'.format(**edge) in Path("g.dot").read_text()
 
 
+@pytest.mark.slow
 def test_a_lemma_is_found_by_its_former_name():
     proof = json_of("prove raft --jobs 1 --action init --lemma calls_are_slices")
     assert [one["lemma"] for one in proof["obligations"]] == ["append_entries_are_slices"]

@@ -56,6 +56,7 @@ AS_SHOWN = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("command", "more"), QUICK + AS_SHOWN)
 def test_a_command_ends_as_it_did(command, more, tmp_path, monkeypatch):
     (tmp_path / "tests").symlink_to(Path(__file__).parents[1])

@@ -62,6 +62,7 @@ def test_names_keep_their_members_and_parameters(release):
     assert [lost for name, recorded in names.items() for lost in lost_of(name, recorded)] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", surface.JSON_COMMANDS)
 def test_json_keeps_its_keys_and_types(command):
     present = set(surface.json_keys(json_of(command)))

@@ -33,6 +33,7 @@ def test_a_majority_of_a_set_is_more_than_half_of_it() -> None:
     assert not is_majority(frozenset({a}), frozenset())
 
 
+@pytest.mark.slow
 def test_a_server_by_itself() -> None:
     """The whole space of one server; TLC's counts of larger ones stand in
     `tests/model_check/tlc_counts.json`.

@@ -49,6 +49,7 @@ STATUS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", STATUS)
 def test_the_verdict_is_true(command, capsys):
     assert run(command.split()) == STATUS[command]

@@ -21,6 +21,7 @@ FUNCTIONS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FUNCTIONS)
 def test_a_result_is_true_only_with_status_0(name, lock):
     results = [
@@ -55,6 +56,7 @@ def test_a_constraint_that_is_false_at_the_start_is_not_green(command, judged, l
         assert_holds(find_protocol(str(path)), constraints=("busy",))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_spec_that_never_starts_is_not_green(command, judged, lock):
     status, _, caveats = judged(
@@ -89,6 +91,7 @@ def test_a_depth_of_0_stays_green(judged, lock):
 STEAL = step("steal", "self.has[n] = True", mark="")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_method_that_nothing_calls_is_named(command, judged, lock):
     status, _, caveats = judged(f"{command} {lock(more=STEAL)}")

@@ -140,6 +140,7 @@ def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
     assert prove(find_protocol(f"{lock(WRONG, more=f'class Fixed(Lock):{RIGHT}')}:Fixed"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "more"),
     [

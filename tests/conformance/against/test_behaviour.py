@@ -94,6 +94,7 @@ def elected(runs, **settings):
     return cluster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "expected"),
     [

@@ -117,6 +117,7 @@ def test_a_change(new, expected):
     assert "if total > self.timeout:" not in changed(NODE, new)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "expected"),
     [
@@ -149,6 +150,7 @@ def test_code_that_runs_only_at_the_import_is_reached():
     assert counted(IDENTITY, new, [0]) == [("return 3", None)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "exemption"),
     [

@@ -32,6 +32,7 @@ from tests.conformance.own_raft.changed_rafts import (
 from tests.model_check.violations import violations
 
 
+@pytest.mark.slow
 def test_the_example_conforms() -> None:
     runs = runs_of(f"{EXAMPLE}:Node")
     for nodes in (1, 2, 3, 5):
@@ -47,6 +48,7 @@ def test_correct_rafts_may_differ(variant: type) -> None:
     assert [runs.chaos(seed, 3).failure for seed in range(3)] == [None] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variant", MISTAKES)
 def test_a_mistake_is_refused_with_its_rule(variant: type) -> None:
     seeds, rule = MISTAKES[variant]
@@ -136,6 +138,7 @@ def test_a_vote_that_was_never_stored_is_not_said_to_be_on_the_disk() -> None:
     assert refused.value.reason.why == why
 
 
+@pytest.mark.slow
 def test_conforms_counts_nothing_that_is_not_checked(capsys) -> None:
     assert run(["refine", "impl", f"{EXAMPLE}:Node", "--seed", "0", "--nodes", "2", "--stats"]) == 0
     found = " ".join(capsys.readouterr().out.split())

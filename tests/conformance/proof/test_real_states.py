@@ -23,6 +23,7 @@ def often(monkeypatch):
     monkeypatch.setattr(Sampler, "moments", range(1, 10**6, 3))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("often")
 @pytest.mark.parametrize("seeds", [1, pytest.param(60, marks=pytest.mark.long)])
 @pytest.mark.parametrize("name", ["raft", "paxos"])
@@ -30,6 +31,7 @@ def test_the_invariant_holds_in_real_states(name, seeds):
     assert findings(name, range(seeds * (1 if name == "raft" else 4))) == {HELD}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("often")
 def test_a_clause_that_real_states_break_is_named(monkeypatch):
     monkeypatch.setitem(
@@ -38,6 +40,7 @@ def test_a_clause_that_real_states_break_is_named(monkeypatch):
     assert findings("raft", [0]) == {HELD, FAILED + "No node writes. (here)"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("often")
 def test_a_node_that_forgets_its_write_is_noticed():
     with edited(

@@ -306,6 +306,7 @@ anything = st.one_of(
 )
 
 
+@pytest.mark.slow
 @given(
     kind=st.sampled_from([Prepare, Promise, Accept, Accepted, Nack]),
     fields=st.lists(anything, min_size=4, max_size=4),

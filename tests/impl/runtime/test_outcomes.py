@@ -70,6 +70,7 @@ def checksum(result):
     return outcomes.checksum(1, [outcomes.of_result(result)])
 
 
+@pytest.mark.slow
 def test_other_processes_get_the_same_checksums():
     program = f"from {__name__} import *; print(list(map(checksum, awkward_results())))"
     root = str(Path(__file__).parents[3])

@@ -132,6 +132,7 @@ def test_a_page_is_saved_with_its_reason() -> None:
     assert "A run of" in save_run(behaviours, address, "html")
 
 
+@pytest.mark.slow
 def test_a_file_is_opened_and_saved_in_the_browser(
     explore: Callable[..., str], page: Any, tmp_path: Path
 ) -> None:

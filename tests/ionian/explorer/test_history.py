@@ -80,6 +80,7 @@ def test_faults_are_on_the_clock_of_the_operations() -> None:
             opened(json.dumps(wrong))
 
 
+@pytest.mark.slow
 def test_a_stale_read_is_marked_in_the_browser(raft: str, page: Any, tmp_path: Path) -> None:
     writes = [(1, 1, 0, 2), (2, 2, 5, 8), (1, 3, 13, 16)]
     reads = [

@@ -66,6 +66,7 @@ def test_a_mistake_in_draw_is_shown(tmp_path: Path, body: str, message: str) -> 
     )
 
 
+@pytest.mark.slow
 def test_the_drawing_follows_the_steps_and_the_graph_leads_to_a_violation(
     explore: Callable[..., str], page: Any
 ) -> None:

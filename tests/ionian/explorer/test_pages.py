@@ -151,6 +151,7 @@ def test_a_link_is_a_state(raft: str, page: Any) -> None:
     assert page.locator(".badge").all_inner_texts() == ["candidate", *["follower"] * 4]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", [{"color_scheme": "dark"}], indirect=True, ids=["dark"])
 def test_nothing_is_wider_than_the_window(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft?node=5&path=a0b1")

@@ -12,6 +12,7 @@ from tests.ionian.explorer.browser import choose, follow, look, press, search
 from tests.ionian.explorer.solutions import SOLUTIONS
 
 
+@pytest.mark.slow
 def test_the_first_level_leads_to_the_second(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft/play")
     assert page.get_by_role("heading", name="Elect a leader").is_visible()

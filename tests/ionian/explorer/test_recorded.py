@@ -50,6 +50,7 @@ def branch_off(behaviours: RecordedBehaviours) -> None:
     assert (saved.trace.states[-1], saved.divergence) == (other.state, None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("file", "invalid"), [(CONSUL, 123), (ETCD, 108)], ids=["consul", "etcd"])
 def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) -> None:
     behaviours, lines = opened(file.read_bytes()), gzip.decompress(file.read_bytes()).splitlines()
@@ -113,6 +114,7 @@ def test_a_refinement_run_is_opened(
             opened(file.read_text().replace(old, new).encode())
 
 
+@pytest.mark.slow
 def test_a_trace_is_opened_and_left_in_the_browser(raft: str, page: Any) -> None:
     upload(page, raft, CONSUL)
     assert page.get_by_role("heading", name="INVALID at line 123").is_visible()

@@ -23,6 +23,7 @@ from spec.raft import Raft
 SMALL = Raft(Scope(node=3, term=1, index=1, value=1))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*SHIPPED, "docs/two_phase_commit.py"])
 def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None:
     protocol = find_protocol(name)()

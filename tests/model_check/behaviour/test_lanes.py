@@ -76,6 +76,7 @@ def shown(trace: Trace, width: int = 80) -> list[str]:
     return out.file.getvalue().splitlines()  # type: ignore[attr-defined]  # a StringIO
 
 
+@pytest.mark.slow
 def test_raft_reads_like_the_paper() -> None:
     trace = check(VOTE_TWICE, engine="interpreter", symmetry=True).trace
     assert trace is not None
@@ -99,6 +100,7 @@ def test_raft_reads_like_the_paper() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_each_client_request_has_a_value_of_its_own() -> None:
     """The search has one value. The run has two, so that it shows which write was committed, and
     which one replaces it.
@@ -194,6 +196,7 @@ def test_equal_commands_of_two_terms_are_told_apart() -> None:
     )  # type: ignore[attr-defined]  # a StringIO
 
 
+@pytest.mark.slow
 def test_a_message_leads_back_to_the_step_that_sent_it() -> None:
     trace = check(VOTE_TWICE, engine="interpreter", symmetry=True).trace
     assert trace is not None
@@ -246,6 +249,7 @@ def test_a_protocol_without_nodes_has_no_lanes() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_a_narrow_terminal_shows_each_step_with_its_own_node() -> None:
     trace = check(VOTE_TWICE, engine="interpreter", symmetry=True).trace
     assert trace is not None

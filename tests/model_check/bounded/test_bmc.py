@@ -146,6 +146,7 @@ def test_it_goes_on_from_a_trace() -> None:
     assert len(found.trace.steps) == 8
 
 
+@pytest.mark.slow
 def test_a_timeout_is_inconclusive() -> None:
     found = bmc(Raft(Scope(node=3, term=3, index=2, value=2)), 30, timeout=2)
     assert (found.verdict, found.stopped) == ("inconclusive", "timeout")

@@ -217,6 +217,7 @@ def test_each_needs_its_fairness(protocol, action, violated) -> None:
     assert itf.read(itf.parse(itf.write(trace)), protocol) == trace
 
 
+@pytest.mark.slow
 def test_elections_that_collide_for_ever() -> None:
     result = check(Elections(), engine="interpreter", unfair=("wait_longer",))
     out = io.StringIO()

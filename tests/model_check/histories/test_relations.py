@@ -110,6 +110,7 @@ def check_relations(seed, path):
     return verdict
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [40, pytest.param(3000, marks=pytest.mark.long)])
 def test_another_form_gives_the_same_verdict_or_names_the_cause(count, tmp_path):
     verdicts = Counter()

@@ -70,6 +70,7 @@ def test_it_agrees_with_brute_force(model: Model) -> None:
     assert seen == {True, False}
 
 
+@pytest.mark.slow
 @both_models
 def test_the_operation_shown_is_where_the_history_ceases_to_be_linearizable(model: Model) -> None:
     @settings(max_examples=300, suppress_health_check=list(HealthCheck))

@@ -108,6 +108,7 @@ def test_steps(protocol):
     assert untaken == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "protocol", [pytest.param(p, marks=[] if p is PaxosProof else pytest.mark.long) for p in SMALL]
 )

@@ -233,6 +233,7 @@ def test_behind_its_guard_everything_has_a_value(load_spec: Load) -> None:
     assert by_action["step_back"].support[0] == (), "the guard alone"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MUTANTS)
 def test_without_its_guard_it_may_have_none(name: str, load_spec: Load) -> None:
     """A small cluster shows the state; CPython says there what has no value."""

@@ -99,6 +99,7 @@ def lock(load_spec, **parts):
     return load_spec(LOCK.format(**PLAIN | parts)).Lock
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("parts", "is_true"), CASES, ids=str)
 def test_z3_proves_what_holds_and_nothing_else(load_spec, parts, is_true):
     cls = lock(load_spec, **parts)

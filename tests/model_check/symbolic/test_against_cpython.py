@@ -126,6 +126,7 @@ def compare(examples, folder):
     return sum(decided) / len(decided)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "examples",
     [30, pytest.param(300, marks=pytest.mark.slow), pytest.param(4000, marks=pytest.mark.long)],

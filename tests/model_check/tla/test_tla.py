@@ -54,12 +54,14 @@ OTHER_ENTRIES = [e for e in entries() if not quick(e)]
 LENGTHY = ("etcd-raft", "deployed-raft", "any-raft", "durable-raft")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SHIPPED)
 def test_every_export_parses(name):
     parses(find_protocol(name))
 
 
 # The parser takes seconds for a long module.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", [pytest.param(n, marks=pytest.mark.long if n in LENGTHY else ()) for n in SHIPPED]
 )
@@ -140,6 +142,7 @@ def steps(result: Result) -> int:
     return len(result.trace.steps)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("entry", QUICK_ENTRIES, ids=lambda e: e.name)
 def test_verdicts_and_counts_are_those_of_tlc(entry):
     agrees(entry, "interpreter")
@@ -219,6 +222,7 @@ def test_the_guide_shows_what_is_exported():
     assert r"\/ \E a \in Acceptor, m \in accepts : phase_2b(a, m)" in export(Paxos())[0]
 
 
+@pytest.mark.slow
 def test_a_list_before_an_implication_stands_in_parentheses():
     """Without them the implication would belong to the last item of the list."""
     module, _ = export(EtcdRaft())

@@ -74,6 +74,7 @@ def test_values_that_could_share_a_place():
     agree_in_places()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*corners.DEFINED, *corners.UNDEFINED])
 def test_corners(name):
     """What is evaluated last, and what None may stand for."""
@@ -81,6 +82,7 @@ def test_corners(name):
         agree_along(getattr(corners, name)(), random.Random(seed), 8, limit=10)
 
 
+@pytest.mark.slow
 def test_random_protocols(tmp_path):
     assert agree_at_random(range(60), tmp_path) > 150
 

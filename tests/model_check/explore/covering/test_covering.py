@@ -72,6 +72,7 @@ class Recording(Explorer):
         super().consume(chunk)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "sizes", "eager"),
     [

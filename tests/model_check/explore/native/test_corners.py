@@ -16,6 +16,7 @@ from differential import compare, uncompiled
 from model_check.explore.contract import Options
 
 
+@pytest.mark.slow
 def test_both_engines_agree():
     """The same figures, or the same undefined expression."""
     uncompiled("corner", *corners.DEFINED, *corners.UNDEFINED)

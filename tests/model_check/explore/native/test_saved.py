@@ -60,6 +60,7 @@ def ends_after(slices: int) -> Any:
     return progress
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PAXOS, WITHOUT], ids=["holds", "violated"])
 @pytest.mark.parametrize("slices", [0, 3, 10, 17])
 def test_it_goes_on_as_if_it_had_not_ended(protocol: Paxos, slices: int, tmp_path: Path) -> None:

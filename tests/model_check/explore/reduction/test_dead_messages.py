@@ -220,6 +220,7 @@ MUTANTS: dict[str, tuple[Any, str, Any]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MUTANTS)
 def test_an_analysis_that_overlooks_something_is_caught(
     name: str, some: list[tuple[int, Protocol, set[State]]], monkeypatch: pytest.MonkeyPatch

@@ -106,6 +106,7 @@ def test_a_search_may_begin_at_a_state_with_history():
     assert check(protocol, engine="interpreter", start=trace.until(2)).trace == trace
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"]
 )
