@@ -26,7 +26,7 @@ from model_check.explore.liveness.graph import Graph
 from model_check.explore.liveness.lasso import unfair
 from model_check.explore.liveness.search import Path as Lasso
 from model_check.explore.liveness.search import Search
-from model_check.explore.native.state_graph import GraphExplorer
+from model_check.explore.native.searching.state_graph import GraphExplorer
 from model_check.tla import export
 from spec.elections import Elections
 from spec.language import (
@@ -217,6 +217,7 @@ def test_each_needs_its_fairness(protocol, action, violated) -> None:
     assert itf.read(itf.parse(itf.write(trace)), protocol) == trace
 
 
+@pytest.mark.slow
 def test_elections_that_collide_for_ever() -> None:
     result = check(Elections(), engine="interpreter", unfair=("wait_longer",))
     out = io.StringIO()

@@ -26,10 +26,12 @@ from ionian.cli import main
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.explore.check import check
 from model_check.explore.contract import Options, Save
-from model_check.explore.native import engine, explore, explorer, on_disk, saved
-from model_check.explore.native.chunks import FINGERPRINT
-from model_check.explore.native.codegen import Program
-from model_check.explore.native.on_disk import SavedExplorer
+from model_check.explore.native import explore
+from model_check.explore.native.generating.codegen import Program
+from model_check.explore.native.searching import engine, explorer, on_disk
+from model_check.explore.native.searching.on_disk import SavedExplorer
+from model_check.explore.native.storing import saved
+from model_check.explore.native.storing.chunks import FINGERPRINT
 from spec.language import IonianError, Scope
 from spec.paxos import Paxos
 
@@ -58,6 +60,7 @@ def ends_after(slices: int) -> Any:
     return progress
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PAXOS, WITHOUT], ids=["holds", "violated"])
 @pytest.mark.parametrize("slices", [0, 3, 10, 17])
 def test_it_goes_on_as_if_it_had_not_ended(protocol: Paxos, slices: int, tmp_path: Path) -> None:
@@ -347,7 +350,7 @@ def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
 KILLED = """
 import os, sys
 from ionian.cli.main import run
-from model_check.explore.native import on_disk
+from model_check.explore.native.searching import on_disk
 
 def count(frame, event, argument):
     global left
