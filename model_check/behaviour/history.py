@@ -67,22 +67,8 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
     """
     if not ignored:
         return protocol
-    cls, whole = type(protocol), protocol.ir
-    statements = (
-        found for action in (whole.init, *whole.actions) for found in _statements(action.body, {})
-    )
-    places = {
-        s.place
-        for s, read in statements
-        if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored
-    }
-    smaller = replace(
-        whole,
-        variables=tuple(v for v in whole.variables if v.name not in ignored),
-        init=_without(whole.init, places),
-        actions=_without(whole.actions, places),
-        properties=tuple(p for p in whole.properties if _needs(p).isdisjoint(ignored)),
-    )
+    cls, places = type(protocol), _updates(protocol.ir, ignored)
+    smaller = ir_without_history(protocol.ir, ignored)
     methods = [
         _methods(cls, owner, places) for owner in cls.__mro__ if owner not in Protocol.__mro__
     ]
@@ -90,6 +76,29 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
         cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller}
     )
     return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+
+
+def ir_without_history(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> ir.ProtocolIR:
+    """The IR of `without_history`."""
+    places = _updates(whole, ignored)
+    return replace(
+        whole,
+        variables=tuple(v for v in whole.variables if v.name not in ignored),
+        init=_without(whole.init, places),
+        actions=_without(whole.actions, places),
+        properties=tuple(p for p in whole.properties if _needs(p).isdisjoint(ignored)),
+    )
+
+
+def _updates(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> set[ir.Place]:
+    statements = (
+        found for action in (whole.init, *whole.actions) for found in _statements(action.body, {})
+    )
+    return {
+        s.place
+        for s, read in statements
+        if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored
+    }
 
 
 def projected(state: State, smaller: Protocol) -> State:

@@ -178,12 +178,14 @@ def bmc_as_a_part(
     return _Search(protocol, depth, (), _chosen(protocol, properties), None, timeout).run(None)
 
 
-def beyond_solvers(checked: Collection[str], not_checked: tuple[str, ...]) -> Iterator[Caveat]:
+def beyond_solvers(
+    checked: Collection[str], not_checked: tuple[str, ...], instead: str = "use `ionian check`"
+) -> Iterator[Caveat]:
     """The caveats of a solver for the properties that it cannot check."""
     if not checked:
         fix = "" if not_checked else "Z3 needs an @invariant or an @action_property"
         yield Caveat("skipped", NO_PROPERTY, (), fix, "not_green")
-    yield from naming("skipped", "not checked", not_checked, "use `ionian check`")
+    yield from naming("skipped", "not checked", not_checked, instead)
 
 
 def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:

@@ -15,6 +15,7 @@ Also in this folder:
 
 - `theorems.py`, `reading.py`: the parts of a theorem, and how they are read from a class.
 - `soundness.py`: refuses what the rule's argument does not cover.
+- `edges.py`: keeps a proof from resting on the last element of a sort.
 - `claims.py`, `queries.py`, `solving.py`: claims as expressions of the IR, as formulas, and proved.
 - `encoding.py`: how the formulas of claims differ from those of lemmas.
 - `small_cases.py`: the small state or step that shows why a claim is open.

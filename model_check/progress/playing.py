@@ -14,6 +14,7 @@ from dataclasses import dataclass
 
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.trace import Origin, Trace
+from model_check.progress.edges import starts_with_more_room
 from model_check.progress.runs import Duty, Instance, Lasso, instances, with_all_variables
 from model_check.progress.theorems import Theorem
 from spec.language import Protocol, State, Step, ir
@@ -39,8 +40,18 @@ class Played:
     lasso: Lasso | None = None
 
 
-def play(scopes: Sequence[Protocol], theorem: Theorem, runs: int = RUNS, seed: int = 0) -> Played:
-    """Play until so many runs have reached the goal, or one refutes the theorem."""
+def play(
+    scopes: Sequence[Protocol],
+    theorem: Theorem,
+    runs: int = RUNS,
+    seed: int = 0,
+    *,
+    for_proof: bool = False,
+) -> Played:
+    """Play until so many runs have reached the goal, or one refutes the theorem.
+
+    With `for_proof`, the first run that counts must not owe its start to the edge of the scope.
+    """
     dice = random.Random(seed)
     players = [_Player(with_all_variables(protocol), theorem, dice) for protocol in scopes]
     started = reached = 0
@@ -49,9 +60,12 @@ def play(scopes: Sequence[Protocol], theorem: Theorem, runs: int = RUNS, seed: i
             break
         for instance, run in player.starts():
             started += 1
+            before = [step for step, _ in run.steps]
             found = player.finish(instance, run)
             if isinstance(found, Lasso):
                 return Played(started, reached, found)
+            if found and for_proof and not reached:
+                found = starts_with_more_room(instance, run.initial, before)
             reached += found
             if reached == runs or started == runs * _WALKS_FOR_A_RUN:
                 return Played(started, reached)

@@ -19,6 +19,7 @@ from model_check.behaviour.spec_caveats import class_caveats, removed_rules
 from model_check.behaviour.verdict import Judged, as_json
 from model_check.behaviour.wording import listed
 from model_check.explore.cross_check import small_scopes
+from model_check.progress.edges import growing_sorts, refuse_added_sums
 from model_check.progress.playing import Played, play
 from model_check.progress.reading import selected, theorems_of
 from model_check.progress.rule import claims_of
@@ -130,6 +131,8 @@ class ProgressProof(Judged):
         what = "CPython reached no state with the start and without the goal of"
         yield from naming("never_reached", what, unstarted, fix, "not_green")
         what = "no fair run in a small scope reached the goal of"
+        if growing_sorts(self.protocol.ir):
+            fix += "; a start that needs the last element of a sort does not count"
         yield from naming("never_reached", what, unfinished, fix, "not_green")
 
     def _extent(self) -> Iterator[Caveat]:
@@ -171,6 +174,10 @@ def _axioms(spec: type[Protocol], theorems: Sequence[Theorem]) -> Iterator[str]:
     for is_finite, what in ((True, "finite"), (False, "numbered 0, 1, 2 and so on")):
         if names := [sort.name for sort in spec.ir.sorts if (sort in finite) == is_finite]:
             yield f"{listed(names)} {'are' if names[1:] else 'is'} {what}"
+    if growing := sorted(map(str, growing_sorts(spec.ir))):
+        yield f"{listed(growing)} {'have' if growing[1:] else 'has'} no end"
+    stated = getattr(spec, "rests_on", ())
+    yield from stated if isinstance(stated, tuple) else ()
 
 
 def prove_progress(
@@ -194,6 +201,7 @@ def prove_progress(
     proof = ProgressProof(spec, tuple(wanted.values()), removed, limits)
     for name, theorem in wanted.items():
         refuse_unsound(spec.ir, theorem)
+        refuse_added_sums(spec, theorem)
         proof.claims[name] = [Outcome.untried(theorem, c) for c in claims_of(spec.ir, theorem)]
     try:
         _play(proof, show)
@@ -237,7 +245,9 @@ def _play(proof: ProgressProof, show: Callable[[str], None]) -> None:
     for theorem in proof.theorems:
         if proof.lasso is None:
             show(f"playing fair runs of {theorem.name}")
-            proof.played[theorem.name] = play(scopes, theorem, seed=proof.limits.seed)
+            proof.played[theorem.name] = play(
+                scopes, theorem, seed=proof.limits.seed, for_proof=True
+            )
 
 
 def _begin(task: Task) -> Callable[[str], list[Outcome]]:

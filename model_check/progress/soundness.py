@@ -6,13 +6,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from model_check.behaviour.caveats import Caveat, naming
+from model_check.progress.edges import growing_sorts
 from model_check.progress.reading import statements_of
 from model_check.progress.theorems import Help, RankPart, Stage, Theorem
 from model_check.prove.extremes import ring_step
 from model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
 from model_check.prove.opaque import is_opaque
 from spec.language import Protocol, ir
-from spec.language.types import BOOL, EnumType, SeqType, SetType, SortType, Type, closure
+from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
 
 
 def refuse_foreign_parts(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
@@ -81,8 +82,7 @@ def finite_sorts(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> list[S
 
 def _refuse_ends_of_growing_sorts(protocol: ir.ProtocolIR) -> None:
     """Steps that count upwards in a sort with an end could be shown to stop. They never do."""
-    sums = ir.leaving_scope(*protocol.actions)
-    growing = {n.type.index if isinstance(n.type, SeqType) else n.type for n in sums}
+    growing = growing_sorts(protocol)
     for sort, place in _sorts_with_an_end(protocol).items():
         if sort in growing:
             found = f"this needs a last {sort}, but steps count upwards in {sort} without end"

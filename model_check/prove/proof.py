@@ -201,7 +201,7 @@ def grounds_of(
         assumed=tuple(missing),
         caveats=(
             *_obstacles(protocol, searched),
-            *beyond_solvers(checked, temporal),
+            *beyond_solvers(checked, temporal, "use `ionian check`, or add --progress"),
             *searched.obstacles(),
         ),
     )

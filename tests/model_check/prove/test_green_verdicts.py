@@ -266,7 +266,8 @@ def test_the_verdict_names_temporal_properties(load, prove):
         print_induction: induct(protocol()),
     }
     for printer, found in results.items():
-        assert shown(printer, found).endswith("; not checked: never (use `ionian check`)")
+        more = ", or add --progress" if printer is print_proof else ""
+        assert shown(printer, found).endswith(f"; not checked: never (use `ionian check`{more})")
         assert found.to_json()["not_checked"] == ["never"]
 
 

@@ -1,0 +1,95 @@
+"""At the last element of a sort, a fair step with `x + 1` would prove anything."""
+
+import pytest
+
+from ionian import SpecError
+from tests.model_check.progress.locks import proof_of
+
+LOCK = """
+from ionian import *
+
+class Client(Ordered): pass
+class Time(Ordered): pass
+
+class Lock(Protocol):
+    default_scope = Scope(client=3)
+    weakly_fair = ("grant(c)",)
+    served: Set[Client]
+
+    def init(self) -> None:
+        self.served = Set()
+
+    @action
+    def grant(self, c: Client) -> None:
+        if any(c < d for d in Client):  # the last client starves
+            self.served |= {c}
+
+    @eventually
+    def is_served(self, c: Client) -> bool: return c in self.served
+
+class Proof(Lock):
+    seen: History[Client]
+
+    def init(self) -> None:
+        super().init()
+        self.seen = Client(0)
+
+    @action
+    def grant(self, c: Client) -> None:
+        super().grant(c)
+        self.seen = c + 1
+
+    @stage(Lock.is_served, by=Lock.grant)
+    def has_it(self, c: Client) -> bool: return c in self.served
+"""
+
+COUNTER = """
+from ionian import *
+
+class Count(Ordered): pass
+
+class Proof(Protocol):
+    default_scope = Scope(count=3)
+    weakly_fair = ("up",)
+    x: Count
+    done: bool
+
+    def init(self) -> None:
+        self.x = Count(0)
+        self.done = False
+
+    @action
+    def up(self) -> None: self.x += 1
+
+    @action
+    def finish(self) -> None: self.done = True
+
+    @leads_to
+    def ends(self) -> tuple[bool, bool]: return all(c <= self.x for c in Count), self.done
+
+    @stage(ends, by=up)
+    def is_done(self) -> bool: return self.done
+"""
+
+
+@pytest.mark.parametrize(
+    "change", [("", ""), ("History[Client]", "Client"), ("(Lock)", "(Lock, variant=True)")]
+)
+def test_an_added_sum_cannot_hide_a_starving_client(change, load_spec):
+    with pytest.raises(SpecError, match="at the last Client, this would hide a step"):
+        proof_of(load_spec(LOCK.replace(*change)).Proof)
+
+
+def test_history_may_count_in_its_own_sort_and_the_verdict_names_all_assumptions(load_spec):
+    text = LOCK.replace("c < d", "c <= d").replace("= c + 1", "+= 1")
+    text = text.replace("History[Client]", "History[Time]").replace("Client(0)", "Time(0)")
+    text += "    default_scope = Scope(client=2, time=4)\n    rests_on = ('clocks agree',)\n"
+    found = proof_of(load_spec(text).Proof)
+    assert found.verdict == "proved"
+    assert any(c.what.endswith("; Time has no end; clocks agree") for c in found.caveats)
+
+
+def test_a_start_that_needs_a_last_element_is_empty(load_spec):
+    found = proof_of(load_spec(COUNTER).Proof)
+    assert found.verdict == "inconclusive"
+    assert any("needs the last element" in caveat.fix for caveat in found.caveats)
