@@ -15,18 +15,10 @@ from model_check.behaviour.history import ir_without_history, unread_history
 from model_check.progress.reading import statements_of
 from model_check.progress.runs import Instance, with_all_variables
 from model_check.progress.theorems import Theorem
+from model_check.prove.added_sums import added_sums, growing_sorts, sort_of_sum
 from spec.language import NotEnabled, Protocol, State, Step, ir
 from spec.language.choices import initial_choices
-from spec.language.types import MapType, SeqType, Type, closure
-
-
-def growing_sorts(protocol: ir.ProtocolIR) -> set[Type]:
-    """The sorts in which steps count upwards."""
-    return set(map(_sort_of, ir.leaving_scope(*protocol.actions)))
-
-
-def _sort_of(sum_: ir.Expr) -> Type:
-    return sum_.type.index if isinstance(sum_.type, SeqType) else sum_.type
+from spec.language.types import MapType, closure
 
 
 def refuse_added_sums(spec: type[Protocol], theorem: Theorem) -> None:
@@ -38,8 +30,8 @@ def refuse_added_sums(spec: type[Protocol], theorem: Theorem) -> None:
         sorts = closure(node.type for node in nodes if isinstance(node, ir.Expr | ir.Binder))
         # If the spec itself counts in a sort, the verdict assumes that the sort has no end.
         ending = set(sorts) - growing_sorts(plain)
-        for sum_ in _added_sums(spec.ir, plain):
-            if (sort := _sort_of(sum_)) in ending:
+        for sum_ in added_sums(spec.ir, plain):
+            if (sort := sort_of_sum(sum_)) in ending:
                 raise sum_.place.error(
                     f"at the last {sort}, this would hide a step of {plain.name} from the proof; "
                     "count in a sort of its own, or copy a value that the step has computed"
@@ -52,16 +44,6 @@ def _specs_of(spec: type[Protocol], theorem: Theorem) -> Iterator[ir.ProtocolIR]
     for base in () if spec.is_variant else spec.__bases__:
         if "__reading__" in vars(base) and theorem.name in statements_of(base):
             yield from _specs_of(base, theorem)
-
-
-def _added_sums(extended: ir.ProtocolIR, plain: ir.ProtocolIR) -> Iterator[ir.Expr]:
-    actions = {action.name: action for action in (extended.init, *extended.actions)}
-    for action in (each for each in (plain.init, *plain.actions) if each.name in actions):
-        known = {node.place for node in ir.walk(action) if isinstance(node, ir.Statement)}
-        for node in ir.walk(actions[action.name]):
-            if isinstance(node, ir.Statement) and node.place not in known:
-                own = [part for part in ir.children(node) if isinstance(part, ir.Expr)]
-                yield from ir.leaving_scope(*own)
 
 
 def starts_with_more_room(instance: Instance, initial: State, steps: Sequence[Step]) -> bool:

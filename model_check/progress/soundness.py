@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from model_check.behaviour.caveats import Caveat, naming
-from model_check.progress.edges import growing_sorts
 from model_check.progress.reading import statements_of
 from model_check.progress.theorems import Help, RankPart, Stage, Theorem
+from model_check.prove.added_sums import growing_sorts
 from model_check.prove.extremes import ring_step
 from model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
 from model_check.prove.opaque import is_opaque

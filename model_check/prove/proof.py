@@ -25,6 +25,7 @@ from model_check.behaviour.trace import scope_option
 from model_check.behaviour.verdict import Judged, as_json
 from model_check.bounded.bmc import beyond_solvers, temporal_names
 from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
+from model_check.prove.added_sums import endless_for_history
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
@@ -320,8 +321,12 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
         f"any two {which} of {name} intersect"
         for name in sorted(ir.sorts_with_quorums(protocol.ir))
     ]
+    ends = [
+        f"{name} has no greatest element, at which the proof's history could stop a step"
+        for name in sorted(map(str, endless_for_history(protocol)))
+    ]
     stated = getattr(protocol, "rests_on", ())
-    return [*quorums, *orders, *(stated if isinstance(stated, tuple) else ())]
+    return [*quorums, *orders, *ends, *(stated if isinstance(stated, tuple) else ())]
 
 
 def check_provable(protocol: type[Protocol]) -> None:
