@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from search_modes import answer
 
+from ionian import check
 from ionian.cli.main import run
 from model_check.explore.contract import Options, Save, WorkerLost
 from model_check.explore.native.boxes import crew, journal, search, worker
@@ -75,6 +76,8 @@ def test_a_folder_with_another_search_or_a_damaged_file(tmp_path, monkeypatch):
     whole, resume = searched(Raft(SCOPE), save=Save(tmp_path)), Save(tmp_path, resume=True)
     with pytest.raises(IonianError, match="has a search with rules removed"):
         searched(BROKEN, save=resume)
+    with pytest.raises(IonianError, match="has a search with format boxes"):
+        check(Raft(SCOPE), symmetry=True, cover=True, save=resume)
     newest = max(tmp_path.glob("*/*.boxes"))
     newest.write_bytes(newest.read_bytes()[:-1] + b"?")
     with pytest.raises(IonianError, match="is damaged; delete"):

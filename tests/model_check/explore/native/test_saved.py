@@ -216,7 +216,8 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "audit",
         "cover",
     }
-    assert {f.name for f in fields(Options)} == {*on_disk.DECIDING, "start", *limits}
+    # A search over boxes has a format of its own: see `boxes/test_division.py`.
+    assert {f.name for f in fields(Options)} == {*on_disk.DECIDING, "start", "boxes", *limits}
     later = tuple(after for _, after in PAXOS.successors(PAXOS.initial_states()[0]))
     for name, options in {
         "deadlock": Options(deadlock=True),
