@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 
 from conformance.against.behaviour import Behaviour
@@ -177,3 +179,14 @@ def test_a_message_that_one_side_lacks_is_shown_without_its_empty_fields():
     heartbeat = AppendEntries(2, 1, 3, 0, 0, Entries(1, [], []), 5, 0)
     found = contrast({"sends": [heartbeat]}, {"sends": []}, str)
     assert found == Contrast("sends AppendEntries(term=2, leader_commit=5) to n3", "does not")
+
+
+@pytest.mark.parametrize("value", [None, 0, False, [], 7])
+def test_a_field_that_one_side_lacks_differs_unless_it_is_none(value):
+    def writes(**fields):
+        return {"writes": [type("Ready", (SimpleNamespace,), {"__module__": "impl"})(**fields)]}
+
+    without, having = writes(term=1), writes(term=1, lease=value)
+    assert (contrast(without, having, str) is None) == (value is None)
+    assert (contrast(having, without, str) is None) == (value is None)
+    assert contrast(writes(term=2), having, str) is not None
