@@ -20,8 +20,8 @@ from ionian.serve.services.member import hashed, logger
 from ionian.serve.start.flags import ANY_HOST, IDENTITY_FILE, Config
 
 RAFT = "raft"
-TRANSIT = "transit"
-"""A folder for a backup on its way in or out."""
+TRANSIT = ".ionian-transit"
+"""For a backup on its way in or out. Each start deletes it, so its name must be ours alone."""
 
 
 class Identity(Struct, frozen=True):

@@ -13,6 +13,7 @@ from ionian.serve.services import backups, retention
 from ionian.serve.services.member import Summary
 from ionian.serve.services.retention import ByAge, ByCount
 from ionian.serve.start.flags import Flags, configure
+from ionian.serve.start.identity import TRANSIT
 from ionian.serve.store.keyspace import Keyspace, checksum
 from tests.ionian.serve.clients import EVERYTHING, Client, refusal
 from tests.ionian.serve.test_start import failure
@@ -75,7 +76,7 @@ def test_a_saved_file_is_checked_and_leaves_nothing_behind(node, client, tmp_pat
     data = saved(client)
     assert len(data) % 512 == 32
     assert hashlib.sha256(data[:-32]).digest() == data[-32:]
-    assert not (node.log.with_suffix("") / "transit").exists()
+    assert not (node.log.with_suffix("") / TRANSIT).exists()
     for wrong, words in (
         (data[:-1], "damaged"),
         (data[:10], "damaged"),
@@ -180,3 +181,11 @@ def test_a_member_compacts_by_itself(tmp_path):
         until(lambda: client.HashKV().compact_revision == 3)
         assert time.monotonic() - began >= 1
         assert "has been compacted" in refusal(client.Range, key=b"a", revision=2)[1]
+
+
+def test_a_backup_spares_the_users_files_in_the_data_folder(node, client):
+    own = node.log.with_suffix("") / "transit" / "backup"
+    own.parent.mkdir()
+    own.write_text("mine")
+    saved(client)
+    assert own.read_text() == "mine"
