@@ -179,10 +179,10 @@ class MultiPaxos(Protocol):
         self.promises = Set()
         self.accepts = Set()
         self.accepteds = Set()
-        # Only leases use the rest.
+        # Only leases use the rest. Another `a` would change the digests of subclasses.
         self.true_time = Time(0)
-        self.bound_to = Map({a: None for a in Acceptor})
-        self.bound_until = Map({a: Time(0) for a in Acceptor})
+        self.bound_to = Map({grantor: None for grantor in Acceptor})
+        self.bound_until = Map({grantor: Time(0) for grantor in Acceptor})
         self.lease_grants = Set()
         self.announcements = Set()
         self.leader_applied = Set()

@@ -44,7 +44,7 @@ Also in this folder:
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
-- `optional_parts.py`: switches that scopes and subclasses need not know.
+- `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses need not know.
 - `dropping.py`: the actions and switches that a variant leaves out.
 - `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.

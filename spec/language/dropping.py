@@ -11,8 +11,9 @@ from dataclasses import replace
 from spec.language import ir
 from spec.language.errors import nearest_or
 from spec.language.live.functions import Definition
+from spec.language.live.reading import reading_of
 from spec.language.optional_parts import not_taken_over, parts_of
-from spec.language.source import class_text
+from spec.language.source import ClassText, class_text
 from spec.language.switches import without_switches
 
 
@@ -44,6 +45,18 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
             found = f"`{name}` is an optional part of a base class"
             raise class_text(cls).place_of(name).error(f"{found}; choose another name")
     return without_parts(protocol, (*names, *not_taken_over(cls)))
+
+
+def rules_left_behind(cls: type) -> dict[str, list[ClassText]]:
+    """The rules of the optional parts that a class does not take over, with the bases that do."""
+    found: dict[str, list[ClassText]] = {}
+    names = not_taken_over(cls)
+    for base in cls.__mro__[1:] if names else ():
+        if vars(base).get("optional_parts") and "__reading__" in vars(base):
+            whole = reading_of(base).ir
+            for rule in _rules_in(whole) - _rules_in(without_switches(whole, names)):
+                found.setdefault(rule, []).append(class_text(base))
+    return found
 
 
 def without_parts(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:

@@ -22,7 +22,7 @@ from spec.language.annotations import (
 from spec.language.captions import read_caption
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
-from spec.language.dropping import drop_switches, dropped_actions
+from spec.language.dropping import drop_switches, dropped_actions, rules_left_behind
 from spec.language.enabling import Enabling
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
@@ -74,6 +74,9 @@ class Definitions:
         """The helpers outside the class."""
         self.numbers: dict[str, object] = {}
         self.rules: dict[str, str] = {}
+        self.rules_of_parts: dict[str, str] = {}
+        """Of the optional parts that the class does not take over. They come last."""
+        self._left_behind = rules_left_behind(members.cls)
         self.named_elements: list[ir.Const | ir.Constant] = []
         self.tables: list[ir.Table] = []
         self.snapshots: dict[int, Snapshot] = {}
@@ -110,8 +113,11 @@ class Definitions:
                 "the name of a rule must be plain text in quotes",
                 'write it out: "vote once per term"',
             )
-        self.rules.setdefault(rule_id(node.value), node.value)
-        return rule_id(node.value)
+        rule = rule_id(node.value)
+        # A subclass may have its own rule of that name, and saved searches depend on the order.
+        is_left = any(text.contains(source.place(node)) for text in self._left_behind.get(rule, ()))
+        (self.rules_of_parts if is_left else self.rules).setdefault(rule, node.value)
+        return rule
 
     def element(self, type_: SortType, number: int, place: ir.Place) -> ir.Expr:
         """An element by its number. Every scope must have it."""
@@ -400,6 +406,8 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
     if not actions:
         source.error(tree, f"{cls.__name__} has no actions", "add a method marked @action")
     variables = tuple(definitions.variables.values())
+    for rule, words in definitions.rules_of_parts.items():
+        definitions.rules.setdefault(rule, words)
     return ir.ProtocolIR(
         name=cls.__name__,
         doc=docstring(tree),

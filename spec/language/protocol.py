@@ -34,6 +34,7 @@ from spec.language.live.reading import clear_caches, members_of, reading_of, unt
 from spec.language.live.witness import compare, compare_instance
 from spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
 from spec.language.parser import read_protocol, with_sorts
+from spec.language.plain_bases import avoid_clashes
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
 from spec.language.switches import init_with, with_switches
@@ -291,6 +292,7 @@ class Protocol:
             return  # derived from a spec by a program
         cls.is_variant = variant
         type.__setattr__(cls, "__line__", running_line(cls.__module__))
+        avoid_clashes(cls, _read)
         _read(cls)
 
     def __init__(

@@ -172,6 +172,11 @@ class ClassText:
         """The last `def` of each name."""
         return {item.name: item for item in self.tree.body if isinstance(item, ast.FunctionDef)}
 
+    def contains(self, place: Place) -> bool:
+        """Whether a place is within the statement."""
+        is_within = self.tree.lineno <= place.line <= (self.tree.end_lineno or 0)
+        return is_within and place.file == self.source.file
+
     def place_of(self, name: str) -> Place:
         """The last line that sets a member, in the class or below it; else the line of
         the class.

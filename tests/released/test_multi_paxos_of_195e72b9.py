@@ -10,6 +10,7 @@ from ionian.cli.main import run
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
 from model_check.behaviour.specs import find_protocol
+from model_check.explore.spec_digest import spec_digest
 from spec.multi_paxos import MultiPaxos
 from tests.released.surface import STORED
 
@@ -43,7 +44,9 @@ def test_a_link_of_the_explorer_shows_the_same_run():
     assert address.query() == link
 
 
-@pytest.mark.parametrize(("name", "states"), [("Timed", 162), ("OwnStart", 18)])
+@pytest.mark.parametrize(
+    ("name", "states"), [("Timed", 162), ("OwnStart", 18), ("OwnLeases", 243), ("Grandchild", 324)]
+)
 def test_a_subclass_has_the_same_states(own, name, states):
     assert check(find_protocol(f"{own}:{name}")(), engine="interpreter").distinct_states == states
 
@@ -54,5 +57,14 @@ def test_a_mapping_needs_no_lease_variables(own, capsys):
 
 
 @pytest.mark.slow
-def test_a_proof_needs_no_time_in_its_order(own):
-    assert run(["prove", f"{own}:Mapped", "--jobs", "1"]) == 0
+@pytest.mark.parametrize("name", ["Mapped", "OwnLeasesProof"])
+def test_a_proof_needs_no_time_in_its_order(own, name):
+    assert run(["prove", f"{own}:{name}", "--jobs", "1"]) == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "digest"),
+    [("OwnRules", "adf0cc5abf1595c5e608d93f"), ("OwnLeases", "1c25dde3a5ce851e7cde7342")],
+)
+def test_a_subclass_has_the_digest_that_its_saved_searches_name(own, name, digest):
+    assert spec_digest(find_protocol(f"{own}:{name}")().ir) == digest

@@ -59,9 +59,41 @@ def test_a_subclass_takes_it_over(subclass):
     [
         ("optional_parts = ('leases',)", "must be a tuple of scopes"),
         ("optional_parts = (Scope(time=2, leases=1),)", "put the switch first"),
-        ("leases: Switch", "choose another name"),
     ],
 )
 def test_refused(subclass, line, message):
     with pytest.raises(SpecError, match=message):
         subclass(line)
+
+
+def test_its_name_is_free_in_a_subclass(subclass):
+    mine = subclass("leases: Switch")
+    assert mine(SMALL.replace(leases=1)).ir.actions == MultiPaxos(SMALL).ir.actions
+    assert Ladder.of(mine).rungs == Ladder.of(MultiPaxos).rungs[:3]
+
+
+ENTANGLED = """
+from spec.language import *
+
+class Base(Protocol):
+    optional_parts = (Scope(again=1),)
+    again: Switch
+    done: bool
+
+    def init(self) -> None:
+        self.done = False
+
+    @action
+    def finish(self) -> None:
+        require(self.again or not self.done)
+        self.done = True
+
+class Mine(Base):
+    again: Switch
+"""
+
+
+def test_its_name_is_refused_if_the_base_would_lose_a_guard_with_it(tmp_path):
+    (tmp_path / "entangled.py").write_text(ENTANGLED)
+    with pytest.raises(SpecError, match="`again` belongs to an optional part"):
+        find_protocol(f"{tmp_path}/entangled.py:Mine")
