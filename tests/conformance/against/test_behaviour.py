@@ -96,6 +96,7 @@ def elected(runs, **settings):
     return cluster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "expected"),
     [
