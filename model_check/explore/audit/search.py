@@ -21,6 +21,6 @@ def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None
         first = options.start or protocol.initial_states()
         reference.budget = Budget(steps, share=0.7)
         audit_messages(reference, [*first[:1], *outcome.sample, *first[1:]])
-    if outcome.left_scope and options.max_depth is None:
+    if outcome.left_scope and options.max_depth is None and not outcome.hidden:
         reference.budget = Budget(steps, share=0.2)
         outcome.hidden = hidden_by_scope(reference, outcome.sample)

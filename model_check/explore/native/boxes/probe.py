@@ -14,6 +14,7 @@ from collections.abc import Iterator
 import numpy as np
 
 from model_check.explore.audit.covering import CoveringAudit
+from model_check.explore.audit.lost_steps import hidden_by_scope
 from model_check.explore.audit.reference import AuditError, Reference, weight
 from model_check.explore.audit.sample import SEED, Budget
 from model_check.explore.interpreter import Permutation, permute
@@ -24,6 +25,8 @@ from model_check.explore.native.boxes.worker import EXACT
 from spec.language import Sort, State
 
 _WALK = 30
+_MOST_AUDITED, _MOST_AT_EDGE = 64, 256
+"""The most states that are picked for each box."""
 _STEPS_PER_OFFER = 200
 """For the budget: a box takes about as long as so many steps of a search over states."""
 
@@ -49,7 +52,7 @@ class BoxProbe:
             audited[state] = None
             if self.budget.left < for_members:
                 break
-        for state in self._members():
+        for state in self._members(_MOST_AUDITED):
             self.reference.demand_properties(state, "a state of a box")
             for after in self.reference.steps(state).enabled.values():
                 self.demand_covered(after)
@@ -58,6 +61,11 @@ class BoxProbe:
             if self.budget.spent:
                 break
         return list(audited)
+
+    def hidden(self) -> str:
+        """`hidden_by_scope` for states of the boxes, since walks seldom get to the scope's edge."""
+        self.budget = self.reference.budget = Budget(_STEPS_PER_OFFER * self.sweep.offers)
+        return hidden_by_scope(self.reference, self._members(_MOST_AT_EDGE))
 
     def demand_covered(self, state: State) -> None:
         """A state of some box must cover a renaming of this state."""
@@ -109,10 +117,10 @@ class BoxProbe:
                 taken[step.action] += 1
                 state = enabled[step]
 
-    def _members(self) -> Iterator[State]:
+    def _members(self, most: int) -> Iterator[State]:
         """States of random boxes, a few for each box of a small search."""
         heap, values = self.heap, list(self.sweep.tasks_of)
-        for _ in range(min(4 * self.sweep.states, 64 * self.sweep.boxes)):
+        for _ in range(min(4 * self.sweep.states, most * self.sweep.boxes)):
             rows = np.concatenate(self.sweep.uncovered(self.chance.choice(values)))
             if not len(rows):
                 raise AuditError("the search has dropped all boxes of a shared value")

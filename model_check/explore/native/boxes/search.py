@@ -64,7 +64,7 @@ class BoxSearch:
         out, save = self.outcome, self.options.save
         with closing(Journal(self.engine, save)) if save else nullcontext() as self.journal:
             self.crew = Crew(self.engine, self.journal, self.hire)
-            self.sweep = Sweep(self.crew, EXACT)
+            self.sweep = self.exact = Sweep(self.crew, EXACT)
             self.began = self.reported_at = time.perf_counter()
             self.compiled_before = self.engine.compile_seconds
             with ending_in_order(out):
@@ -77,11 +77,18 @@ class BoxSearch:
                     self.journal.seal(out.depth, out.seconds)
         if self.options.audit and out.found_nothing:
             with auditing(out):
-                out.sample = self.crew.own.with_room(lambda: BoxProbe(self.sweep).run())
+                self.crew.own.with_room(self._audit)
         return out
 
+    def _audit(self) -> None:
+        out, probe = self.outcome, BoxProbe(self.sweep)
+        out.sample = probe.run()
+        out.hidden = probe.hidden() if out.left_scope else ""
+        if out.hidden and out.loose:
+            raise NotLocal("only single states can show whether the scope hides a violation")
+
     def _decide(self, loose: Sequence[str]) -> None:
-        program, exact = self.engine.program, self.sweep
+        program, exact = self.engine.program, self.exact
         if (looseness := looseness_of(program, loose)) != EXACT:
             self.outcome.loose = tuple(name for name in loose_choices(program) if name in loose)
             self._finish(Sweep(self.crew, looseness))
@@ -163,12 +170,13 @@ class BoxSearch:
         out, program, sweep = self.outcome, self.engine.program, self.sweep
         self._note_costs()
         out.distinct_states = max(sweep.boxes, out.distinct_states if out.stopped else 0)
-        out.generated_states = max(0, sweep.offers - len(self.crew.first_rows))
+        # Loose boxes may take steps that the spec never takes. The verdict must not rest on these.
+        flags = sweep.flags if self.exact.goes_on or out.stopped else self.exact.flags
+        if flags & sum(program.action_flags.values()):
+            out.generated_states = max(0, sweep.offers - len(self.crew.first_rows))
         out.depth = sweep.depth
         out.witnesses = {name: self.real.get(flag) for name, flag in program.witness_flags.items()}
-        out.left_scope = {
-            name for name, flag in program.leaving_flags.items() if flag & sweep.flags
-        }
+        out.left_scope = {name for name, flag in program.leaving_flags.items() if flag & flags}
         for name, flag in program.action_flags.items():
             enabled = int(sweep.counts[flag.bit_length() - 1]) if flag in self.real else 0
             out.coverage[name] = ActionCoverage(sweep.boxes, enabled)

@@ -64,6 +64,28 @@ def test_a_spec_without_a_step_is_not_green(load_spec):
     assert (found.verdict, found.boxes) == ("inconclusive", True)
 
 
+def test_a_step_of_loose_boxes_alone_is_neither_taken_nor_blocked_by_the_scope(load_spec):
+    stuck = action("stuck", "n: Node", ["self.on[n]"], ["self.on[n] = False"])
+    effects = ["self.round[n] = self.round[n] + 1", "self.done = True"]
+    follow = action("follow", "n: Node", ["any(self.on[p] for p in Node)"], effects)
+    spec = load_spec(cluster(stuck, follow, small.safe("True"))).Cluster
+    found = check(spec(Scope(node=2, round=3)), boxes=True)
+    assert "follow" in found.loose
+    assert (found.verdict, found.left_scope) == ("inconclusive", set())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("default_rounds", "keeps_boxes"), [(2, False), (8, True)])
+def test_a_violation_that_the_scope_hides_is_not_green(default_rounds, keeps_boxes, load_spec):
+    # Walks switch the nodes on too soon to get to the last round.
+    tick = action("tick", "n: Node", ["not self.on[n]"], ["self.round[n] = self.round[n] + 1"])
+    end = action("end", "n: Node", ["self.on[n]", "self.round[n] + 1 > 7"], ["self.done = True"])
+    text = cluster(tick, small.SWITCH, end, small.safe("not self.done"), rounds=default_rounds)
+    found = check(load_spec(text).Cluster(Scope(node=2, round=8)), boxes=True)
+    assert (found.verdict, found.boxes) == ("inconclusive", keeps_boxes)
+    assert "safe fails after end" in found.hidden
+
+
 def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):
     monkeypatch.setattr(search, "_EFFORTS", ())
     text = cluster(*small.ELECTION, claim("witness", "seen", "self.chief is not None"))
