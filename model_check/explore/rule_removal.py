@@ -74,7 +74,7 @@ class RemovalResult:
         """The row as JSON values."""
         figures = {
             name: getattr(self.result, name)
-            for name in ("verdict", "distinct_states", "trace", "caveats")
+            for name in ("verdict", "distinct_states", "boxes", "trace", "caveats")
         }
         asked = {
             "rule": self.rule,

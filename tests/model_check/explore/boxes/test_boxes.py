@@ -211,6 +211,7 @@ def test_the_commands_say_what_they_count(capsys, tmp_path):
         f"check {raft} --terms 1 --engine interpreter --stats"
     )
     assert " boxes (" in ionian("break raft --cover --rule leader-needs-a-majority-of-votes")
+    assert '"boxes": true' in (tmp_path / "out.json").read_text()
     for other in ("--no-cover", "--no-eager", "--max-depth 3"):
         assert f"--boxes and {other.split()[0]} do not go" in ionian(
             f"check raft --boxes {other}", 2
