@@ -14,6 +14,8 @@ Modules:
 - `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
   for them.
 - `code_proof.py`: `prove impl`.
+- `progress_proof.py`, `theorems.py`: `--progress`.
+- `simulated_runs.py`: `run`.
 - `why.py`, `lemma_list.py`: `prove --why`, with and without a name. `inference.py`:
   `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`,

@@ -36,6 +36,7 @@ Also in this folder:
 - `choices.py`: the arguments that CPython tries, also for `enabled`.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
+- `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
 - `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
   `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
 - `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps

@@ -1,0 +1,228 @@
+"""Parses a protocol's actions, and what a subclass adds to them."""
+
+from __future__ import annotations
+
+import ast
+from itertools import takewhile
+from typing import TYPE_CHECKING
+
+from spec.language import ir
+from spec.language.captions import read_caption
+from spec.language.environment import Environment
+from spec.language.live.functions import Definition
+from spec.language.operators import map_form
+from spec.language.signatures import annotation_of, check_signature, parameter_type
+from spec.language.source import Source, docstring, without_docstring
+from spec.language.statements import BodyParser
+from spec.language.types import (
+    MapType,
+    RecordType,
+    SeqType,
+    SetType,
+    Type,
+    WindowType,
+    closure,
+)
+
+if TYPE_CHECKING:
+    from spec.language.parser import Definitions
+
+_EXTENSION = (
+    "after super(), an action may only set history variables and variables of its own class"
+)
+
+
+def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
+    """The IR of an action, or of `init`."""
+    source, tree = method.source, method.tree
+    check_signature(source, tree)
+    arguments = tree.args.args
+    if tree.returns is not None and ast.unparse(tree.returns) != "None":
+        source.error(
+            tree.returns,
+            f"the action `{tree.name}` returns {ast.unparse(tree.returns)}",
+            "an action returns nothing: write `-> None`",
+        )
+    env = Environment({arguments[0].arg: False}, in_action=True, writable=True)
+    annotated = [(a.arg, annotation_of(source, a)) for a in arguments[1:]]
+    types = [parameter_type(source, node) for _, node in annotated]
+    names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
+    errors = len(definitions.errors)
+    body = _body(definitions, method, env)
+    parameters: list[ir.Binder] = []
+    for (_, node), name, (type_, domain) in zip(annotated, names, types, strict=True):
+        chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
+        if chosen is None and method.kind == "init":
+            chosen = _any_value(source, node, name, type_)
+        if chosen is None:
+            if definitions.errors[errors:]:
+                # The refused line may be the guard that gives the parameter its values.
+                raise definitions.errors[errors]
+            found = f"the parameter `{name}: {type_}` would go through every possible {type_}"
+            source.error(node, found, _instead_of_parameter(name, type_, body))
+        parameters.append(ir.Binder(name, type_, chosen))
+    _check_shared_maps(definitions, body)
+    return ir.Action(
+        tree.name,
+        tuple(parameters),
+        tuple(body),
+        docstring(tree),
+        source.place(tree),
+        _caption(method),
+    )
+
+
+def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
+    """The domain of a parameter of `init` that is a map, a record or another composed value."""
+    for part in closure([type_]):
+        is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
+        if is_wide_set or isinstance(part, SeqType | WindowType):
+            found = f"the parameter `{name}: {type_}` would go through every possible {part}"
+            source.error(node, found, "choose its parts as parameters, and build it from them")
+    return ir.TypeDomain(type_)
+
+
+def _instead_of_parameter(name: str, type_: Type, body: list[ir.Statement]) -> str:
+    """What to write instead of a parameter of an action that has too many values."""
+    if isinstance(type_, MapType):
+        return "only `init` can choose a whole map; let an action choose one key and its value"
+    if isinstance(type_, RecordType) and _is_tested_by_helper(name, body):
+        fields = ", ".join(f"{field}: {of}" for field, of in type_.fields)
+        made = f"{type_}({', '.join(field for field, _ in type_.fields)})"
+        return f"take its fields as parameters ({fields}), and begin with {name} = {made}"
+    return f"start the action with require({name} in self.x), where x is a set of them"
+
+
+def _is_tested_by_helper(name: str, body: list[ir.Statement]) -> bool:
+    """Whether an action begins with a guard such as `require(e in EDGES)`."""
+    match body:
+        case [ir.Require(condition=ir.Call(arguments=[ir.Name(name=tested), *_])), *_]:
+            return tested == name
+    return False
+
+
+def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> None:
+    """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
+    writes = [
+        s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)
+    ]
+    changed = {statement.variable for statement in writes if statement.keys}
+    for statement in writes:
+        name = definitions.shared_maps.get(statement.place)
+        if name and statement.variable in changed:
+            copy_ = map_form(definitions.variables[statement.variable].type, name)
+            found = f"this step also changes an entry of `{statement.variable}`"
+            raise statement.place.error(f"{found}, so it needs a copy of `{name}`; write {copy_}")
+
+
+def _caption(method: Definition) -> str:
+    """An action's caption, or that of the action that it extends, if this has the
+    same parameters.
+    """
+    own = read_caption(method.source, method.tree) if method.kind == "action" else ""
+    if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):
+        return own
+    return _caption(method.above)
+
+
+def _parameter_names(method: Definition) -> list[str]:
+    return [argument.arg for argument in method.tree.args.args]
+
+
+def _body(definitions: Definitions, method: Definition, env: Environment) -> list[ir.Statement]:
+    """An action's statements.
+
+    A call of `super()` stands for the statements of the same action in the base class.
+    """
+    source, tree, above = method.source, method.tree, method.above
+    statements = without_docstring(tree.body)
+    parameters = [a.arg for a in tree.args.args[1:]]
+    call = f"super().{tree.name}({', '.join(parameters)})"
+    at = next((i for i, s in enumerate(statements) if ast.unparse(s) == call), None)
+    parser = BodyParser(source, definitions, env)
+    if at is None:
+        if above is not None and above.kind in ("action", "init") and not method.may_replace:
+            source.error(
+                tree,
+                f"`{tree.name}` would replace the method of the base class",
+                f"begin with `{call}`, then set only history variables and variables of this "
+                "class; or declare a variant: `class Name(Base, variant=True)`",
+            )
+        return list(parser.block(tree.body))
+    if above is None:
+        source.error(statements[at], f"no base class has `{tree.name}`", "remove this call")
+    if [a.arg for a in above.tree.args.args[1:]] != parameters:
+        source.error(
+            tree,
+            f"`{tree.name}` has other parameters than in the base class",
+            f"write def {tree.name}({', '.join(a.arg for a in above.tree.args.args)})",
+        )
+    check_signature(above.source, above.tree)
+    inherited = _body(definitions, above, env)
+    # CPython evaluates the locals before all guards. Only the guards that may give a parameter its
+    # values must stay in front.
+    leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
+    guards = max(
+        (
+            i
+            for i, s in enumerate(leading, start=1)
+            if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)
+        ),
+        default=0,
+    )
+    with env.inner():
+        before = parser.statements(statements[:at])
+        added = parser.statements(statements[at + 1 :])
+    _check_extension(definitions, method, before, added)
+    return [*inherited[:guards], *before, *inherited[guards:], *added]
+
+
+def _check_extension(
+    definitions: Definitions,
+    method: Definition,
+    before: list[ir.Statement],
+    added: list[ir.Statement],
+) -> None:
+    """Refuse whatever could change what the extended action does: only locals before it, only
+    history and the class's own variables after it.
+
+    A variant may do everything after it.
+    """
+    name, replacing = method.tree.name, method.may_replace
+    for statement in before:
+        if not isinstance(statement, ir.Let):
+            raise statement.place.error(
+                f"`{name}` changes a variable or adds a guard before it calls super(); "
+                "move this line below the call"
+            )
+    for item in () if replacing else ir.walk_all(tuple(added)):
+        if isinstance(item, ir.Require):
+            raise item.place.error(
+                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
+            )
+        if (
+            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
+            and definitions.variables[item.variable].kind != "history"
+        ):
+            if definitions.members.adds(method, definitions.owners[item.variable]):
+                continue
+            raise item.place.error(
+                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
+            )
+
+
+def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
+    """The state set that a leading `require(name in self.set)` draws a parameter from; the guard
+    becomes the domain.
+    """
+    for i, statement in enumerate(body):
+        if not isinstance(statement, ir.Require):
+            return None
+        match statement.condition:
+            case ir.Member(element=ir.Name(name=element), set=ir.Read() as members) if (
+                element == name and not statement.rule
+            ):
+                if all(isinstance(key, ir.Name) and key.name in earlier for key in members.keys):
+                    del body[i]
+                    return ir.SetDomain(members)
+    return None

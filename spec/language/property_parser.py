@@ -1,0 +1,188 @@
+"""Parses a protocol's properties and refinement mappings."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from typing import TYPE_CHECKING
+
+from spec.language import ir
+from spec.language.environment import Environment
+from spec.language.live.functions import Definition
+from spec.language.signatures import annotation_of, check_signature, parameter_type
+from spec.language.source import Source, docstring, without_docstring
+from spec.language.statements import BodyParser
+from spec.language.types import (
+    BOOL,
+)
+
+if TYPE_CHECKING:
+    from spec.language.parser import Definitions
+
+
+def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
+    """The IR of a property of one state, or of one step."""
+    source, tree, kind = method.source, method.tree, method.kind
+    check_signature(source, tree)
+    names, called = [a.arg for a in tree.args.args], f"the {kind.replace('_', ' ')} `{tree.name}`"
+    on_step = len(names) == 2
+    if len(names) not in (1, 2) or (kind == "action_property") != on_step and kind != "witness":
+        wanted = (
+            "self and `after`, the state after the step"
+            if kind == "action_property"
+            else "self only"
+        )
+        source.error(
+            tree, f"{called} has the parameters ({', '.join(names)})", f"it takes {wanted}"
+        )
+    if tree.returns is not None and ast.unparse(tree.returns) != "bool":
+        source.error(
+            tree.returns,
+            f"{called} returns {ast.unparse(tree.returns)}",
+            "a property is true or false: write `-> bool`",
+        )
+    env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
+    body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
+    topic = _topic(method) if kind == "lemma" else ""
+    uses = method.mark.uses if method.mark else ()
+    if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
+        source.error(
+            tree,
+            f"`uses` of the lemma `{tree.name}` is not a tuple of names",
+            'write uses=("other_lemma",)',
+        )
+    return ir.Property(
+        tree.name,
+        "invariant" if kind == "lemma" else kind,
+        on_step,
+        body,
+        docstring(tree),
+        source.place(tree),
+        topic,
+        uses=uses,
+    )
+
+
+def parse_temporal(
+    definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str
+) -> ir.Property:
+    """The IR of a property of whole runs."""
+    check_signature(source, tree)
+    is_pair = kind in ("leads_to", "progress")
+    wanted = "tuple[bool, bool]" if is_pair else "bool"
+    if tree.returns is not None and ast.unparse(tree.returns) != wanted:
+        source.error(
+            tree.returns,
+            f"`{tree.name}` returns {ast.unparse(tree.returns)}",
+            f"with @{kind}, write `-> {wanted}`",
+        )
+    env = Environment({tree.args.args[0].arg: False}, in_action=False)
+    parameters = []
+    for argument in tree.args.args[1:]:
+        type_, domain = parameter_type(source, annotation_of(source, argument))
+        is_quorum = kind == "progress" and isinstance(domain, ir.QuorumDomain)
+        if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
+            source.error(
+                argument,
+                f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
+                f"use a sort, {'a quorum, ' * (kind == 'progress')}an enumeration or bool",
+            )
+        parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
+
+    def condition(statements: list[ast.stmt]) -> ir.Expr:
+        with env.inner():
+            return BodyParser(source, definitions, env).value_body(
+                statements, BOOL, tree, is_tested=True
+            )
+
+    premise = condition(_side(source, tree, 0)) if is_pair else None
+    body = condition(tree.body if premise is None else _side(source, tree, 1))
+    return ir.Property(
+        tree.name,
+        kind,
+        False,
+        body,
+        docstring(tree),
+        source.place(tree),
+        "",
+        tuple(parameters),
+        premise,
+    )
+
+
+def _side(source: Source, tree: ast.FunctionDef, side: int) -> list[ast.stmt]:
+    """The body of a `@leads_to`, changed to return only one of its two conditions."""
+    changed = copy.deepcopy(tree)
+    for node in ast.walk(changed):
+        match node:
+            case ast.Return(value=ast.Tuple(elts=[_, _] as pair)):
+                node.value = pair[side]
+            case ast.Return():
+                source.error(
+                    node,
+                    f"`{tree.name}` does not return two conditions",
+                    "write `return p, q`: whenever p is true, q is true then or later",
+                )
+    return changed.body
+
+
+def _topic(method: Definition) -> str:
+    topic = method.mark.argument if method.mark else None
+    if not isinstance(topic, str) or not topic.strip():
+        decorator = next(iter(method.tree.decorator_list), method.tree)
+        method.source.error(
+            decorator,
+            f"the lemma `{method.tree.name}` has no topic",
+            'write one in quotes: @lemma("votes")',
+        )
+    return topic
+
+
+def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
+    """The IR of a `@refines` method."""
+    source, tree = method.source, method.tree
+    target = method.mark.argument if method.mark else None
+    if target is None or isinstance(target, str):
+        source.error(tree, "`@refines` does not name a protocol", "write @refines(Voting)")
+    abstract = getattr(target, "__name__", repr(target))
+    target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
+    if not isinstance(target, type) or target_ir is None:
+        decorator = next(iter(tree.decorator_list), tree)
+        source.error(
+            decorator,
+            f"`{abstract}` is not a protocol",
+            "name the protocol that this one refines, and import it",
+        )
+    check_signature(source, tree)
+    if len(tree.args.args) != 1:
+        source.error(
+            tree,
+            f"the refinement mapping `{tree.name}` has more parameters than self",
+            "remove them",
+        )
+    env = Environment({tree.args.args[0].arg: False}, in_action=False)
+    parser = BodyParser(source, definitions, env)
+    statement, *more = without_docstring(tree.body) or tree.body
+    call = statement.value if isinstance(statement, ast.Return) and not more else None
+    if not (
+        isinstance(call, ast.Call)
+        and source.value_of(call.func) == getattr(target, "state_of", None)
+        and not call.args
+    ):
+        source.error(
+            statement,
+            f"a refinement mapping is one line that returns a state of {abstract}",
+            f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}",
+        )
+    given = {k.arg: k.value for k in call.keywords if k.arg}
+    # A mapping need not know the optional parts of the abstract protocol.
+    target = target._without_parts()  # type: ignore[attr-defined]  # it is a protocol
+    wanted = {v.name: v.type for v in target.ir.variables}
+    if set(given) != set(wanted):
+        source.error(
+            call,
+            f"the mapping sets {', '.join(given) or 'nothing'}",
+            f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}",
+        )
+    assignments = tuple((name, parser.kept(given[name], type_)) for name, type_ in wanted.items())
+    return ir.Refinement(tree.name, target, assignments, docstring(tree), source.place(tree))

@@ -1,0 +1,81 @@
+"""Reads the decorator and the parameters of a spec's method."""
+
+from __future__ import annotations
+
+import ast
+
+from spec.language import ir
+from spec.language.annotations import (
+    read_type,
+)
+from spec.language.live.marks import KINDS
+from spec.language.source import Source
+from spec.language.types import (
+    BOOL,
+    EnumType,
+    SetType,
+    SortType,
+    Type,
+)
+
+
+def decoration(tree: ast.FunctionDef) -> str:
+    """The kind of a method by its text alone.
+
+    The parser asks the live function instead: `Definition.kind`.
+    """
+    written = (
+        ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
+        for decorator in tree.decorator_list
+    )
+    return next((name for name in written if name in KINDS), "init" if tree.name == "init" else "")
+
+
+def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
+    """Refuse parameters that are not plain and positional."""
+    given = tree.args
+    special = [
+        *given.posonlyargs,
+        *given.kwonlyargs,
+        *(a for a in (given.vararg, given.kwarg) if a),
+    ]
+    if special:
+        source.error(
+            special[0],
+            f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`",
+            f"write {special[0].arg}: type",
+        )
+    if given.defaults:
+        source.error(
+            given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it"
+        )
+    if method and not given.args:
+        source.error(tree, f"`{tree.name}` has no `self`", "make `self` its first parameter")
+
+
+def annotation_of(source: Source, argument: ast.arg) -> ast.expr:
+    """The annotation of a parameter. Raises SpecError if it has none."""
+    if argument.annotation is None:
+        source.error(
+            argument,
+            f"the parameter `{argument.arg}` has no type",
+            f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]",
+        )
+    return argument.annotation
+
+
+def parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | None]:
+    """A parameter's type, and its domain where the type alone gives it."""
+    if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
+        sort = read_type(source, node.slice)
+        if not isinstance(sort, SortType) or sort.ordered:
+            source.error(
+                node, f"`{sort}` has no quorums", "only an unordered sort has quorums, such as Node"
+            )
+        return SetType(sort), ir.QuorumDomain(sort)
+    type_ = read_type(source, node)
+    if isinstance(type_, (SortType, EnumType)) or type_ == BOOL:
+        return type_, ir.SortDomain(type_)
+    if isinstance(type_, SetType) and isinstance(type_.of, SortType):
+        return type_, ir.SubsetDomain(type_.of)
+    return type_, None
