@@ -36,6 +36,7 @@ Also in this folder:
 - `choices.py`: the arguments that CPython tries, also for `enabled`.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
+- `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
 - `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
   `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
 - `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps
@@ -44,7 +45,7 @@ Also in this folder:
 - `environment.py`, `checks.py`: visible names, and checks beyond types.
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
-- `optional_parts.py`: switches that scopes and subclasses need not know.
+- `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses need not know.
 - `dropping.py`: the actions and switches that a variant leaves out.
 - `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.
