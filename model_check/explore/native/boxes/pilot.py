@@ -41,7 +41,8 @@ def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
     if options.start or (default and Ladder(spec, ()).includes(default, protocol.scope)):
         return None
     for name, sort in protocol.sort_names().items():
-        sizes[name] = min(sizes[name], 1 if sort.position else 2 if sort.ordered else 3)
+        if name in sizes:  # a sort may be switched off
+            sizes[name] = min(sizes[name], 1 if sort.position else 2 if sort.ordered else 3)
     try:
         small = spec(Scope(**sizes), without=tuple(protocol.without))
         if small.scope == protocol.scope:

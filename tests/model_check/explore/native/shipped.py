@@ -28,4 +28,4 @@ SMALL: list[tuple[type[Protocol], Scope, int | None]] = [
 
 def fitting(cls: type[Protocol], scope: Scope) -> Scope:
     """The scope, limited to the sorts that the protocol has."""
-    return Scope(**{n: scope.sizes[n] for n in cls.sort_names()})
+    return Scope(**{n: scope.sizes[n] for n in cls.sort_names() if n in scope.sizes})
