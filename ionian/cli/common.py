@@ -120,9 +120,10 @@ class SpecCommand(click.Command):
                 for p in listed
             ]
             # Compare without the dashes: they make short names look alike.
-            nearest = did_you_mean(
-                error.option_name.lstrip("-"), [name.lstrip("-") for name in own]
-            ).replace("`", "`--", 1)
+            given = error.option_name.lstrip("-")
+            # `--nodes` and `--votes` are sizes of other specs, and no slips for `--boxes`.
+            alike = [name.lstrip("-") for name in own if name != "--boxes" or given.startswith("b")]
+            nearest = did_you_mean(given, alike).replace("`", "`--", 1)
             instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"
             raise click.UsageError(f"unknown option {error.option_name}{instead}", ctx) from None
 
