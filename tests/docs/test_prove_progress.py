@@ -37,7 +37,7 @@ def test_a_command_prints_what_is_shown(number, tmp_path):
     [
         (THEOREM, "docs/lock_service.py"),
         (PAXOS, "proofs/progress/paxos.py"),
-        (OLDEST, "tests/model_check/progress/locks.py"),
+        (OLDEST, "tests/model_check/progress/fair_locks.py"),
     ],
     ids=["theorem", "paxos", "oldest"],
 )

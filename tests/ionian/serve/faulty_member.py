@@ -2,7 +2,7 @@
 the run's calls.
 
 The client also watches all keys, and appends each event to a file. After a kill, it goes on at the
-next revision. Further clients take locks by lease; see `locks.py`.
+next revision. Further clients take locks by lease; see `leased_locks.py`.
 """
 
 import asyncio
@@ -22,7 +22,7 @@ from ionian.serve.services.urls import Url
 from ionian.serve.start import identity
 from ionian.serve.start.flags import Config, Peers
 from ionian.serve.start.server import serve
-from tests.ionian.serve.locks import LOCKS, Contender
+from tests.ionian.serve.leased_locks import LOCKS, Contender
 
 IS_SERIALIZABLE = False
 

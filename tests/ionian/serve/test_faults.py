@@ -11,7 +11,7 @@ import pytest
 from impl.runtime.testing import processes
 from impl.runtime.testing.real_run import Plan
 from ionian.cli import run_real
-from tests.ionian.serve import locks
+from tests.ionian.serve import leased_locks
 
 
 def run(plan, root, monkeypatch, bug="pass"):
@@ -47,7 +47,7 @@ def check(plan, root, monkeypatch):
     assert (done.history.verdict, done.trace.verdict) == ("linearizable", "valid")
     assert set(done.outcome.faults) == set(plan.faults)
     check_watches(done)
-    return locks.judge(done.root)
+    return leased_locks.judge(done.root)
 
 
 @pytest.mark.slow
@@ -83,7 +83,7 @@ def test_locks_with_paused_members_and_clients(tmp_path, monkeypatch):
 def test_a_lease_that_ends_early_is_found(tmp_path, monkeypatch, bug):
     done = run(Plan(seconds=40, faults=("pause",)), tmp_path, monkeypatch, bug)
     with pytest.raises(AssertionError, match="early"):
-        locks.judge(done.root)
+        leased_locks.judge(done.root)
 
 
 @pytest.mark.long

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import SpecError
-from tests.model_check.progress.locks import proof_of
+from tests.model_check.progress.fair_locks import proof_of
 
 LOCK = """
 from ionian import *

@@ -11,8 +11,8 @@ from ionian.cli.main import run
 from model_check.progress.checking import check_progress
 from model_check.progress.reading import theorems_of
 from proofs.progress import find_progress
-from tests.model_check.progress import locks
-from tests.model_check.progress.locks import Lock, OldestFirst, StrongLock, first_open
+from tests.model_check.progress import fair_locks
+from tests.model_check.progress.fair_locks import Lock, OldestFirst, StrongLock, first_open
 
 
 @pytest.mark.parametrize("spec", [Lock, StrongLock, OldestFirst])
@@ -45,7 +45,7 @@ def test_plain_check_names_the_theorems_that_it_leaves_out():
 @pytest.mark.parametrize("command", ["check", "prove"])
 def test_the_run_is_written_as_json(command, tmp_path):
     file = tmp_path / "result.json"
-    assert run([command, f"{locks.__file__}:Lock", "--progress", "--json", str(file)]) == 1
+    assert run([command, f"{fair_locks.__file__}:Lock", "--progress", "--json", str(file)]) == 1
     found = json.loads(file.read_text())
     assert found["theorems"][0]["weakly_fair"] == ["grant(c)", "release(c)"]
     assert found["fair_runs"]["served"]["lasso"]["trace"][-1]["repeats"]
