@@ -53,8 +53,8 @@ _PAGE = """\
 
 `python -m benchmarks`. {machine}
 
-These searches use no reductions, and are timed without compiling. Spin runs [a model written for
-speed](../benchmarks/paxos.pml), and compares whole states;
+These searches use no reductions, and are timed without compiling. Spin runs
+[a model written for speed](../benchmarks/paxos.pml), and compares whole states;
 Ionian compares 64-bit fingerprints. One protocol does not show which tool is faster on your spec.
 
 {explorations}

@@ -49,9 +49,8 @@ _PAGE = """\
 `python -m benchmarks.runtime`. {machine}
 
 Three processes on loopback share the cores and one disk, with default options, and sync every
-write. Commands have 16 bytes, and are
-submitted in the leader's process. PySyncObj, a Raft library for Python, writes nothing to disk
-here.
+write. Commands have 16 bytes, and are submitted in the leader's process. PySyncObj, a Raft library
+for Python, writes nothing to disk here.
 A cluster with the code of commit 195e72b9 takes turns with the present one.
 
 {rows}

@@ -81,9 +81,10 @@ def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp
     out = capsys.readouterr().out
     assert f"{len(result['obligations'])} from an earlier run" in out
     source = (ROOT / "impl/paxos/learner.py").read_text().splitlines()
-    (line,) = result["unreached_lines"]["impl/paxos/learner.py"]
+    first, line = result["unreached_lines"]["impl/paxos/learner.py"]
+    assert first == line - 1
     assert "a ballot has one value" in source[line - 1]
-    assert f"impl/paxos/learner.py: {line}\n" in out
+    assert f"impl/paxos/learner.py: {first}-{line}\n" in out
 
     found = ionian.prove_impl("paxos", nodes=2)
     assert (found.verdict, bool(found), repr(found)) == ("proved", True, "<impl/paxos: proved>")

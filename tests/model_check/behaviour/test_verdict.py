@@ -34,7 +34,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             "engine symmetry eager bounds properties distinct_states generated_states depth "
             "compile_seconds memory collision_chance"
             " property explanation trace coverage witnesses warnings search cover objection "
-            "not_checked untested_rules unjudged hidden audited_states",
+            "not_checked untested_rules unjudged hidden audited_states boxes loose no_boxes",
             id="check",
         ),
         pytest.param(
@@ -42,7 +42,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             SMALL,
             "abstract mapping engine symmetry eager max_depth distinct_states transitions depth "
             "compile_seconds trace images ignored warnings"
-            " cover objection hidden audited_states",
+            " cover objection hidden audited_states boxes loose no_boxes",
             id="refine",
         ),
         pytest.param(
