@@ -129,7 +129,7 @@ def changes(paxos_changes, multi_paxos_changes):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes(runs, change, monkeypatch):
     change(monkeypatch)

@@ -121,7 +121,7 @@ class FailsAtTheSeventhAppend(FileStorage):
         (MemoryStorage if self.appends == 7 else FileStorage).append(self, entries)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_hypothesis_goes_deeper():
     with pytest.raises(AssertionError, match="but must hold") as failed:
         contract(FailsAtTheSeventhAppend).test_long_sequences_of_writes()

@@ -194,14 +194,14 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
 @pytest.mark.parametrize(
     ("in_readme", "measured"),
     [
-        (r"about ([\d,]+) states of Paxos", r"\| Ionian \| 1 \| ([\d,]+)"),
+        (r"entries in about (\d+) s", r"\| Raft 3/3/3, search \| ([\d.]+)"),
         (r"about ([\d,]+) commands", r"\| 64 outstanding \| ([\d,]+)"),
     ],
 )
 def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) -> None:
     performance = (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
     (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
-    assert int(rounded.replace(",", "")) == pytest.approx(int(exact.replace(",", "")), rel=0.15)
+    assert int(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
 
 
 def test_links_lead_somewhere() -> None:

@@ -95,7 +95,7 @@ def test_every_rule_is_removed_below():
     assert set(OPEN_WITHOUT) == {rule for _, rule in MultiPaxos.ir.rules}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("rule", "obligation"), OPEN_WITHOUT.items())
 def test_without_a_rule_a_step_breaks_a_lemma(rule, obligation, tmp_path):
     selection = ("--action", obligation.action, "--lemma", obligation.lemma)

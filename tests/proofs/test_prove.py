@@ -154,7 +154,7 @@ def closed(found: dict) -> bool:
     )
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(
     "without",
     [(), ("--without", "keep the promise")],

@@ -69,7 +69,7 @@ def test_a_spec_on_standard_input_of_python():
     assert "write the spec in a file" in ended.stderr
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_arguments_of_check():
     with pytest.raises(IonianError, match="'raft' is not a spec"):
         check("raft")

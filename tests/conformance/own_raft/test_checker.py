@@ -41,7 +41,7 @@ def test_the_example_conforms() -> None:
         assert outcome.steps > 20
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("variant", CORRECT)
 def test_correct_rafts_may_differ(variant: type) -> None:
     runs = runs_of(reference(variant))

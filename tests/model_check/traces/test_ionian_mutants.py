@@ -142,7 +142,7 @@ def test_all_mistakes_of_the_core_are_spoken_of() -> None:
     assert {m.name for m in MUTANTS if m.package == "raft"} == SHOWN.keys() | NOT_SHOWN.keys()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("name", SHOWN)
 def test_a_planted_mistake_is_refused_where_it_shows(name: str, tmp_path: Path) -> None:
     found = _first_invalid_line(name, tmp_path)
