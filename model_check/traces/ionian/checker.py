@@ -329,6 +329,9 @@ class TraceChecker:
         pending, known = self.pending[m.source].lines, self.steps.news.known_to_sender
         shown = pending[-1].shown if pending else self.steps.last_shown[m.source]
         known[m] = max(known.get(m, 0), shown.commit_index)
+        # A leader's commit needs no write, so the receiver may hear of it before the next one.
+        if pending and shown.commit_index > len(self.steps.run.peek("committed")):
+            self._explain_leader(self.pending[m.source])
 
     def _check_new(self, line: Line, m: Message) -> None:
         """Check a message that is not in the spec's network for certain."""

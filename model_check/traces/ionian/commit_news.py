@@ -8,15 +8,17 @@ TiKV's raft-rs does so in three ways. In each, the trace must show where the new
 | receives a heartbeat without log fields | the node has acknowledged the entry in this term |
 | is a `step`, as for the answer to a read | some leader has sent this commit index |
 
+If the trace begins in the middle of a run, the first states stand for the lines before them.
 The spec's step `learn_commit` then checks that the node's entry is the committed one.
 """
 
 from __future__ import annotations
 
-from collections.abc import Reversible
+from collections.abc import Mapping, Reversible
 from dataclasses import dataclass
 
 from model_check.behaviour.run import Run
+from model_check.traces.ionian.given_disks import GivenDisk
 from model_check.traces.ionian.lines import Line, Message
 from spec.language import Window
 from spec.raft import AppendEntries, Node
@@ -36,7 +38,8 @@ class Commit:
 class CommitNews:
     """What the nodes of a trace could tell each other about commits."""
 
-    def __init__(self) -> None:
+    def __init__(self, given: Mapping[int, GivenDisk]) -> None:
+        self._given = given
         self.commits: dict[int, Commit] = {}
         """By term."""
         self.known_to_sender: dict[Message, int] = {}
@@ -46,17 +49,26 @@ class CommitNews:
         """Whether the commit index that a line shows may have reached its node."""
         m, index = line.message, line.shown.commit_index
         if m is None:
+            if any(index <= disk.committed for disk in self._given.values()):
+                return True
             requests = (said for said in reversed(sent) if isinstance(said, AppendEntries))
             return any(index <= request.leader_commit for request in requests)
         if m.kind in VOTE_KINDS:
-            return index <= self.known_to_sender.get(m, 0)
+            at_first = self._given[m.source].committed if m.source in self._given else 0
+            return index <= self.known_to_sender.get(m, at_first)
         if m.kind != "append_entries" or m.term != line.shown.term:
             return False
         prev, _, entries, leader_commit = m.said
         if prev or entries or leader_commit < index:
             return False
         # Without this, the heartbeat would commit whatever the node holds, and be right by luck.
-        key = Term(m.term), Node(line.node)
+        return self._has_acknowledged(run, line.node, m.term, index)
+
+    def _has_acknowledged(self, run: Run, node: int, term: int, index: int) -> bool:
+        disk = self._given.get(node)
+        if disk is not None and disk.state.term == term and index <= len(disk.log):
+            return True  # perhaps before the trace began
+        key = Term(term), Node(node)
         replies = run.peek("append_replies").where(("term", "follower"), key)
         return any(index <= reply.match_index for reply in replies)
 

@@ -83,7 +83,7 @@ class Steps:
         To handle one again adds nothing.
         """
         self.members = Members(header)
-        self.news = CommitNews()
+        self.news = CommitNews(given)
         self._acting = self.nodes[0]
         """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}
@@ -471,6 +471,8 @@ class Steps:
             raise self._state_mismatch(line, "term", action, said)
         if shown.role != "follower":
             self._stand_in_two_steps(line, shown)
+        if shown.role == "leader" and run.peek("role", n) is Role.CANDIDATE:
+            self._hear_of_commit(line)  # the deciding vote may bring it, and no leader learns one
         for step in steps_to_role(
             run, n, shown.term, ROLE_OF[shown.role], shown.voted_for == line.node
         ):
@@ -491,9 +493,7 @@ class Steps:
         goal = shown.commit_index
         if run.peek("role", n) is Role.LEADER and not self._commit(n, goal):
             raise self.mismatch("advance_commit", n, Index(goal))
-        is_news = run.peek("commit_index", n) < goal
-        if is_news and self.news.has_reached(run, line, self.sent.values()):
-            self.news.learn(run, n, goal)
+        self._hear_of_commit(line)
         if (
             shown.snapshot_index is not None
             and run.peek("snapshot_index", n) < shown.snapshot_index
@@ -503,6 +503,13 @@ class Steps:
         if field is not None:
             taken = run.steps_since(mark) if line.message is None else []
             raise self._state_mismatch(line, field, taken[-1].action if taken else action, said)
+
+    def _hear_of_commit(self, line: Line) -> None:
+        """Raise the node's commit index to the one shown, if that news may have reached it."""
+        n, goal = self.nodes[line.node], line.shown.commit_index
+        is_news = self.run.peek("commit_index", n) < goal
+        if is_news and self.news.has_reached(self.run, line, self.sent.values()):
+            self.news.learn(self.run, n, goal)
 
     def _stand_in_two_steps(self, line: Line, shown: Shown) -> None:
         """Take the steps of a candidate that does not vote for itself at once.
