@@ -17,6 +17,8 @@ pytest then runs all checks:
   Any other write is there as a whole, or not at all.
 - After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a
   torn end, too.
+- Commands and snapshots are any bytes. A write may replace entries of a later term than its own.
+- No write changes what `entries` has returned before.
 - A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken
   for torn.
 - A short write or a failed sync raises an error. No later sync succeeds.

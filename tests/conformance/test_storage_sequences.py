@@ -95,6 +95,69 @@ class ReadsOneTermForARun(FileStorage):
         return Entries(first, run.terms[:1] * len(run.terms), run.commands)
 
 
+class StoresOneTermForABatch(FileStorage):
+    def append(self, entries):
+        terms = entries.terms[-1:] * len(entries)
+        super().append(Entries(entries.first_index, terms, entries.commands))
+
+
+class LetsTheLaterTermWin(FileStorage):
+    """A leader may replace an entry by one of an earlier term (Figure 8 of the paper)."""
+
+    def append(self, entries):
+        first = entries.first_index
+        is_stale = first <= self.last_index() and entries.terms[0] < self.term(first)
+        (MemoryStorage if is_stale else FileStorage).append(self, entries)
+
+
+class SkipsASnapshotOfAnEarlierTerm(FileStorage):
+    def restore(self, snapshot):
+        is_stale = snapshot.last_term < self.term(self.last_index())
+        (MemoryStorage if is_stale else FileStorage).restore(self, snapshot)
+
+
+class TakesZerosForPadding(FileStorage):
+    def append(self, entries):
+        commands = [command.rstrip(b"\0") for command in entries.commands]
+        super().append(Entries(entries.first_index, entries.terms, commands))
+
+
+class KeepsOneLineOfASnapshot(FileStorage):
+    def compact(self, index, data):
+        return super().compact(index, data.partition(b"\n")[0])
+
+
+class LendsItsOwnColumns(FileStorage):
+    """A later write changes entries that the node has read, and may be about to send."""
+
+    def entries(self, first, last):
+        if (first, last) == (self.first_index(), self.last_index()):
+            return Entries(first, self._terms, self._commands)
+        return super().entries(first, last)
+
+
+class WritesSnapshotsLast(FileStorage):
+    """A snapshot within the log waits for the sync, and so deletes the entries of its Ready."""
+
+    waiting = b""
+
+    def restore(self, snapshot):
+        if snapshot.last_index > self.last_index():
+            return super().restore(snapshot)
+        self.waiting = record("restore", snapshot)
+        return MemoryStorage.restore(self, snapshot)
+
+    def sync(self):
+        self.file.write(self.waiting)
+        self.waiting = b""
+        super().sync()
+
+
+class ReadsARunToTheEnd(FileStorage):
+    def entries(self, first, last):
+        return super().entries(first, self.last_index() if first < last else last)
+
+
 @pytest.mark.parametrize(
     ("storage", "writes"),
     [
@@ -103,7 +166,15 @@ class ReadsOneTermForARun(FileStorage):
         (WritesOnlyNewTerms, "set_hard_state"),
         (TruncatesOnlyWhenClosed, "append append"),
         (ForgetsWhatItHasRead, "append compact"),
-        (ReadsOneTermForARun, "append append"),
+        (ReadsOneTermForARun, "append"),
+        (StoresOneTermForABatch, "append"),
+        (LetsTheLaterTermWin, "append append"),
+        (SkipsASnapshotOfAnEarlierTerm, "append restore"),
+        (TakesZerosForPadding, "append"),
+        (KeepsOneLineOfASnapshot, "append compact"),
+        (LendsItsOwnColumns, "append append"),
+        (WritesSnapshotsLast, "append restore append"),
+        (ReadsARunToTheEnd, "append"),
     ],
 )
 def test_a_shortest_sequence_is_shown(storage, writes):
