@@ -24,25 +24,26 @@ repos:
         language: system
         types: [python]
         pass_filenames: false
-      # These run only if a commit changes their implementation. Raft takes minutes; SKIP=refactor-raft leaves it out.
+      # These run only if a commit changes their implementation or its host.
+      # Raft takes minutes; SKIP=refactor-raft leaves it out.
       - id: refactor-raft
         name: the change of Raft
         entry: ionian refine impl raft --against HEAD
         language: system
-        files: ^impl/raft/.*\.py$
+        files: ^impl/(raft/|host/(?!.*paxos)).*\.py$
         pass_filenames: false
         verbose: true
       - id: refactor-paxos
         name: the change of Paxos
         entry: ionian refine impl paxos --against HEAD
         language: system
-        files: ^impl/paxos/.*\.py$
+        files: ^impl/(paxos/|host/(?!raft|multi)).*\.py$
         pass_filenames: false
         verbose: true
       - id: refactor-multi-paxos
         name: the change of Multi-Paxos
         entry: ionian refine impl multi-paxos --against HEAD
         language: system
-        files: ^impl/(multi_)?paxos/.*\.py$
+        files: ^impl/((multi_)?paxos/|host/(?!raft|paxos)).*\.py$
         pass_filenames: false
         verbose: true

@@ -17,7 +17,8 @@ jobs:
         name: [raft, paxos, multi-paxos]
     env:
       # A pull request is checked out as a merge, whose first parent is its base.
-      BASE: ${{ github.event_name == 'push' && github.event.before || 'HEAD^' }}
+      # After the first push or a forced one, the clone lacks the commit from before.
+      BASE: ${{ github.event_name == 'push' && !github.event.created && !github.event.forced && github.event.before || 'HEAD^' }}
     steps:
       - uses: actions/checkout@v4
         with:
