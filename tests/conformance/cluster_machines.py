@@ -22,7 +22,7 @@ from hypothesis.stateful import (
 from conformance import multi_paxos, paxos, raft
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.explaining.shorten import shorten
-from conformance.judging.progress import leader_of
+from conformance.judging.progress import World, leader_of
 from conformance.making.cluster import ScriptedCluster
 from conformance.making.limits import limits_of, limits_restored
 from conformance.making.outcome import Failure
@@ -52,7 +52,7 @@ class ClusterMachine(RuleBasedStateMachine):
             name: data.draw(st.sampled_from(values), label=name)
             for name, values in self.choices.items()
         }
-        self.cluster = self.make(3, 0, **chosen, **data.draw(st.sampled_from(self.features)))
+        self.cluster = self.make(3, 0, **chosen | data.draw(st.sampled_from(self.features)))
         self._limits = ExitStack()
         self._limits.enter_context(limits_restored())
 
@@ -120,10 +120,12 @@ class ClusterMachine(RuleBasedStateMachine):
         self.let("calm", rounds)
 
     def teardown(self):
+        """As in the random runs, the faults end, and each member must serve clients."""
         if hasattr(self, "cluster"):
-            self._limits.close()
-            if not self.failed:
-                type(self).compare_everything(self.cluster)
+            with self._limits:
+                if not self.failed:
+                    type(self).compare_everything(self.cluster)
+                    self.let("recover", World())
 
 
 class LogMachine(ClusterMachine):
@@ -147,7 +149,16 @@ class RaftMachine(LogMachine):
         "max_uncommitted_bytes": [1 << 28, 20],
         "forward_proposals": [True, False],
     }
-    features: ClassVar = [{}, {"traced": True}, {"spares": 0}, {"spares": 1}, {"lease_ticks": 3}]
+    features: ClassVar = [
+        {},
+        {"traced": True},
+        {"spares": 0},
+        {"spares": 1},
+        {"spares": 2},
+        {"lease_ticks": 3},
+        {"spares": 0, "lease_ticks": 3, "max_drift": 0.3},
+        {"election_ticks": 3, "heartbeat_ticks": 2},
+    ]
 
     @rule(n=HOSTS, keep=st.integers(0, 2))
     def compact(self, n, keep):
@@ -233,6 +244,7 @@ class MultiPaxosMachine(LogMachine):
         "heartbeat_ticks": [1],
         "max_batch_bytes": [1000, 1],
         "max_open_slots": [1000, 2],
+        "forward_proposals": [True, False],
     }
     features: ClassVar = [{}, {"lease_ticks": 4, "max_clock_error": 1}]
 

@@ -9,9 +9,12 @@ import inspect
 import re
 import sys
 from pathlib import Path
+from random import Random
 
 import pytest
 
+from conformance.campaign import IMPLEMENTATIONS
+from conformance.judging.progress import Stuck
 from conformance.judging.violation import RefinementViolation
 
 sys.path.insert(0, str(Path(__file__).parent))
@@ -21,6 +24,7 @@ from impl.multi_paxos import Log
 from impl.paxos.acceptor import Acceptor, AcceptorState
 from impl.raft.state import State
 from ionian.report.conformance import text
+from tests.conformance.planting import Replacement
 
 
 @pytest.mark.slow
@@ -41,6 +45,24 @@ def test_a_machine_has_a_rule_for_each_event_of_the_random_runs(machine):
         events.remove("propose_batch")  # it has no log
     assert {"tick", "propose", "crash", "limit"} <= events
     assert [name for name in events if not hasattr(machine, name)] == []
+
+
+@pytest.mark.parametrize("name", MACHINES)
+def test_a_machine_has_each_setting_of_the_random_runs(name):
+    runs, machine, random = IMPLEMENTATIONS[name], MACHINES[name], Random(0)
+    drawn = {*runs.draw_settings(random)}
+    if runs.draw_features is not None:
+        drawn = drawn.union(*(runs.draw_features(random, 3) for _ in range(100)))
+    assert drawn.difference(machine.choices, *machine.features) == set()
+
+
+@pytest.mark.long
+def test_a_machine_demands_service_at_each_member():
+    mistake = Replacement("a follower drops a read", "reads.handle_read_reply", lambda *_: None)
+    with mistake.in_place():
+        failure = search(MACHINES["raft"], 3, steps=3)
+    assert failure is not None
+    assert type(failure.error) is Stuck
 
 
 def _promises_nothing(self, m):
