@@ -7,14 +7,16 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
-from conformance.judging.progress import leadership
+from conformance.judging.progress import Stuck, World, leadership
+from conformance.making.cluster import hurried
 from conformance.making.duties import DUTIES as OF_LOGS
 from conformance.making.duties import LONG, commands_in, demand, demand_backpressure, settled
 from conformance.making.runs import with_settings
-from conformance.making.situations import pass_time, rest, round_trip, talk, tell
+from conformance.making.situations import elect_among, pass_time, rest, round_trip, talk, tell
 from conformance.raft.cluster import RaftCluster
 from impl.raft import MemoryStorage, Raft, Snapshot
 from impl.raft.messages import InstallSnapshot
+from impl.simulation.cluster import SimulatedCluster
 from model_check.traces.raft_rules import NAMED
 from spec.raft import Node
 
@@ -258,6 +260,33 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     )
 
 
+@with_settings()
+def values_of_a_replica(c: RaftCluster) -> None:
+    """A second cluster has large ids and changing members. Its commands are no text, and repeat.
+
+    All other runs count their members from 1, and give each command a number of its own.
+    """
+    ids = (70, 2**63 - 1, 9, 300)
+    with patch.object(SimulatedCluster, "ids", ids), hurried():
+        other = type(c)(len(ids), spares=1)
+    leader = elect_among(other, ids)
+    other.change_members(leader, ids[:-1], ids[-1:])
+    pass_time(other, ids, 6)
+    commands = [b"\0", b"\xff" * 4, b"\xff" * 4, b" \x80\0"]
+    rule = "Commands are any bytes and may repeat. Members have any ids that Config accepts."
+    for n in (leader, ids[-1]):
+        known = len(other.hosts[n].machine.commands)
+        for command in commands:
+            other.propose(n, command)
+        pass_time(other, ids, 4)
+        applied = other.hosts[n].machine.commands[known:]
+        demand(c, applied == commands, f"n{n} got {commands}, but applied {applied}", rule)
+    try:
+        other.recover(World(brief=True))
+    except Stuck as stuck:
+        demand(c, False, str(stuck), rule)
+
+
 DUTIES = {
     3: (
         own_copy_is_not_written,
@@ -266,6 +295,7 @@ DUTIES = {
         transfer_to_a_node_that_is_behind,
         silent_followers,
         *OF_LOGS,
+        values_of_a_replica,
     ),
     5: (
         old_acknowledgement,

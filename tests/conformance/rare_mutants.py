@@ -182,6 +182,14 @@ def _applies_all_at_once(entries, log, first, last, max_bytes):
     return entries(log, first, last, max_bytes if last == log.last_index else LIMIT)
 
 
+def _forwards_in_parts(propose_batch, node, commands):
+    if node.role is not Role.LEADER and sum(map(len, commands)) > node.config.max_batch_bytes:
+        for command in commands[:-1]:
+            propose_batch(node, [command])
+        commands = commands[-1:]
+    return propose_batch(node, commands)
+
+
 def _changes_fixed_members(change_members, node, voters, learners):
     if node.role is Role.LEADER and not node.config.dynamic_members:
         membership._append(node, Members(node.config.voters))
@@ -231,6 +239,7 @@ OPTIONS = {
             "log.Log.entries",
             _applies_all_at_once,
         ),
+        Replacement("a forwarded batch is split", "core.Raft.propose_batch", _forwards_in_parts),
     ],
     "max_inflight": [
         Replacement(

@@ -5,11 +5,13 @@ from __future__ import annotations
 import pytest
 
 from conformance.judging.violation import BrokenDuty
-from conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST
+from conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST, values_of_a_replica
 from conformance.raft.scenarios import RUNS
 from impl.raft import replication
+from impl.raft.members import MARK
 from impl.raft.progress import Progress
 from model_check.traces.raft_rules import NAMED
+from tests.conformance.planting import Replacement
 
 
 def broken_rules() -> dict[str, str]:
@@ -61,3 +63,34 @@ def test_a_leader_must_not_count_what_it_is_still_writing(monkeypatch: pytest.Mo
 
     monkeypatch.setattr(replication, "advance_commit", changed)
     assert broken_rules() == {"own_copy_is_not_written": NAMED["leader counts what it has written"]}
+
+
+def _skips_a_repetition(take, node, commands):
+    unwritten = node.log.unstable()
+    if unwritten is None or unwritten.commands[-len(commands) :] != commands:
+        take(node, commands)
+
+
+WRONG_FOR_A_REPLICA = [
+    Replacement("a repeated command is skipped", "core.Raft._take", _skips_a_repetition),
+    Replacement(
+        "all that sorts after the mark is a configuration",
+        "members.has_members",
+        lambda _, commands: max(commands) > MARK,
+    ),
+    Replacement(
+        "a member's id has one byte",
+        "members._ids",
+        lambda ids, text: tuple(n % 256 for n in ids(text)),
+    ),
+]
+
+
+@pytest.mark.parametrize("mutant", WRONG_FOR_A_REPLICA, ids=lambda mutant: mutant.name)
+def test_a_mistake_with_other_values_is_found(mutant) -> None:
+    assert values_of_a_replica in RUNS.scenarios[3]
+    with mutant.in_place():
+        failure = RUNS.scenario(values_of_a_replica, 3).failure
+        assert failure is not None
+        with pytest.raises(type(failure.error)):
+            exec(failure.as_code(), {})

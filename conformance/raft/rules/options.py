@@ -16,6 +16,7 @@ from spec.raft import Role
 
 FORWARDS = "With forward_proposals, a follower passes commands on. Without, it names the leader."
 UNCOMMITTED = "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone."
+WHOLE = "A batch stays whole: a leader takes all of its commands or none, also if it is forwarded."
 PRE_VOTE = "A node asks for pre-votes if pre_vote is on, and only then."
 STICKS = "With check_quorum, a voter that hears a leader ignores candidates (dissertation, 4.2.3)."
 FIXED = "Members change only with dynamic_members."
@@ -44,6 +45,8 @@ class Options:
         self._sticks_in_term = 0
         self._leased: list[bytes] = []
         """The reads that the next Ready must answer."""
+        self._forwarded: dict[bytes, bool] = {}
+        """The commands that the node took to pass them on, and whether each has ended a batch."""
 
     def tick(self) -> None:
         """The node's clock has ticked."""
@@ -52,9 +55,13 @@ class Options:
     def accepts(self, request: events.Event, before: View, members: Members) -> None:
         """The node has accepted a call."""
         leads = before.role is Role.LEADER
-        if type(request) in (events.Propose, events.ProposeBatch):
+        if commands := _commands_of(request):
             if not leads and not self._config.forward_proposals:
                 raise WrongEvent(f"{self._name} is no leader, but accepts a command", FORWARDS)
+            if not leads:
+                for command in commands:
+                    self._forwarded.setdefault(command, False)
+                self._forwarded[commands[-1]] = True
         elif type(request) is events.ChangeMembers:
             if not self._config.dynamic_members:
                 raise WrongEvent(f"{self._name} accepts a change of fixed members", FIXED)
@@ -93,12 +100,8 @@ class Options:
         """The node has refused a call."""
         if after != before:
             raise WrongEvent(f"{self._name} refuses a call, but changes its state", NO_EFFECT)
-        request, error = refusal.request, refusal.error
-        if type(request) is events.Propose:
-            commands = [request.command]
-        elif type(request) is events.ProposeBatch:
-            commands = request.commands
-        else:
+        commands, error = _commands_of(refusal.request), refusal.error
+        if not commands:
             return
         if isinstance(error, Overloaded):
             self._check_overload(sum(map(len, commands)), after)
@@ -119,6 +122,8 @@ class Options:
                 raise WrongEvent(f"{self._name} asks for pre-votes", PRE_VOTE)
             elif type(m) is Proposal and not config.forward_proposals:
                 raise WrongEvent(f"{self._name} passes commands on", FORWARDS)
+            elif type(m) is Proposal and not self._forwarded.get(m.commands[-1], True):
+                raise WrongEvent(f"{self._name} passes on only a part of a batch", WHOLE)
         self._last_ready = self._now
         if self._leased:
             waiting = {*self._leased} - {answer.context for answer in ready.read_states}
@@ -146,3 +151,9 @@ class Options:
     def _bytes(self, first: int, last: int) -> int:
         first = max(first, self._node.log.first_index())
         return sum(map(len, entries_of(self._node, first, last).commands)) if first <= last else 0
+
+
+def _commands_of(request: events.Event) -> list[bytes]:
+    if type(request) is events.Propose:
+        return [request.command]
+    return request.commands if type(request) is events.ProposeBatch else []
