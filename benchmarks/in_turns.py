@@ -1,6 +1,7 @@
 """`python -m benchmarks.in_turns CHECKOUT`: the cores and `refine impl` beside another release.
 
-The two releases take turns, so a busy machine slows both alike. All times are processor times.
+The two releases take turns, so a busy machine slows both alike. Times are processor times.
+`--against` proves beside its runs, so its rows also have the time from start to exit.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
@@ -89,7 +91,7 @@ def refinement(checkout: Path, quick: bool) -> Iterator[str]:
         for seed in seeds:
             new += ours.ask(seed)
             old += theirs.ask(seed)
-    yield f"refine impl raft: {new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
+    yield f"refine impl raft: {_compared(new, old)}"
 
 
 def against(checkout: Path, quick: bool) -> Iterator[str]:
@@ -110,17 +112,29 @@ def against(checkout: Path, quick: bool) -> Iterator[str]:
                 file.write_text(source.replace(_SORT, line), encoding="utf-8")
             new = _seconds([*plain, "--against", "HEAD"], Path(folder), settings)
             old = _seconds(plain, checkout, {"PYTHONPATH": ""})
-            figures = f"{new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
-            yield f"--against, with {start} in the cache: {figures}"
+            title = f"--against, with {start} in the cache"
+            yield f"{title}, from start to exit: {_compared(new.elapsed, old.elapsed)}"
+            yield f"{title}, processor time: {_compared(new.processor, old.processor)}"
 
 
-def _seconds(words: list[str], folder: Path, environment: dict[str, str]) -> float:
-    """The processor time of a command, with its workers."""
+def _compared(new: float, old: float) -> str:
+    return f"{new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
+
+
+@dataclass(frozen=True)
+class _Seconds:
+    elapsed: float
+    processor: float
+    """With that of the workers."""
+
+
+def _seconds(words: list[str], folder: Path, environment: dict[str, str]) -> _Seconds:
     before = os.times()
     call([sys.executable, "-m", "ionian", *words], " ".join(words), folder=folder, **environment)
     after = os.times()
     user = after.children_user - before.children_user
-    return user + after.children_system - before.children_system
+    system = after.children_system - before.children_system
+    return _Seconds(after.elapsed - before.elapsed, user + system)
 
 
 ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, against)}
