@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable
+from functools import cache
 
 from spec.language.context import QuorumSystem
 from spec.language.errors import ScopeError
 
 
+@cache
 def majorities(size: int) -> tuple[frozenset[int], ...]:
     """All sets of just over half the members."""
     return tuple(frozenset(c) for c in itertools.combinations(range(size), size // 2 + 1))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -151,6 +152,8 @@ class Runs:
         total = Outcome(0, 0, runs=0)
         try:
             for outcome in self._outcomes(seed, nodes):
+                # A finished run is a cycle of garbage, and is cheapest to free while it is young.
+                gc.collect(0)
                 total += outcome
                 if total.failure is not None:
                     break
@@ -437,7 +440,7 @@ class Runs:
             _refuse_unreadable(error)
             failed = play()
             failure = Failure(error, failed, len(failed.moves))
-        steps = Counter(step.action for step in checker.run.steps)
+        steps = Counter(checker.run.actions)
         return Outcome(
             checker.events,
             steps.total(),

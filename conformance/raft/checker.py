@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
+from operator import attrgetter
 from typing import Any
 
 from conformance.judging.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
@@ -52,6 +53,7 @@ OF_OTHER_EVENTS = (
     "expire_lease",
 )
 """Steps that only the start, a crash, a restart, a compaction, a read or a clock can be."""
+_PARTS_OF_READY = attrgetter(*Ready.__slots__)
 
 
 @dataclass(slots=True)
@@ -469,7 +471,7 @@ def _new_run(nodes: int, config: Config) -> Run:
 
 
 def _holds_work(ready: Ready) -> bool:
-    return any(getattr(ready, name) for name in Ready.__slots__)
+    return any(_PARTS_OF_READY(ready))
 
 
 def _waits_with_reply(e: NodeEvent) -> bool:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from conformance.judging.checker import changed_cells, different_cells, unknown_messages
+from conformance.judging.checker import changed_cells, unknown_messages
 from conformance.judging.violation import Difference
 from conformance.raft import mapping
 from conformance.raft.mapping import NodeState, View
@@ -24,6 +24,7 @@ from spec.language.values import show
 from spec.replicated_log import Entry
 
 UNCHANGED = 1 << 62
+_IN_VIEW = ("voted_for", "current_term", "role")
 
 
 class Comparison:
@@ -57,16 +58,9 @@ class Comparison:
         A node may know of fewer committed entries than the spec, but not of more.
         """
         run, n = self.run, s.node
-        values = {
-            "voted_for": mapping.node(view.voted_for),
-            "current_term": view.current_term,
-            "role": view.role,
-        }
-        found = [
-            Difference(name, repr(n), spec, value)
-            for name, value in values.items()
-            if (spec := run.peek(name, n)) != value
-        ]
+        found = self._of_variables(
+            s, _IN_VIEW, [mapping.node(view.voted_for), view.current_term, view.role]
+        )
         if (held := len(run.peek("log", n))) != view.last_index:
             found.append(
                 Difference(
@@ -81,11 +75,20 @@ class Comparison:
 
     def of_node(self, s: NodeState) -> list[Difference]:
         """Compare all variables of one node."""
-        return (
-            different_cells(self.run, mapping.cells(s))
-            + self._of_commit(s, s.view)
-            + self._of_log(s)
-        )
+        found = self._of_variables(s, mapping.VARIABLES, mapping.values(s))
+        return found + self._of_commit(s, s.view) + self._of_log(s)
+
+    def _of_variables(
+        self, s: NodeState, names: Sequence[str], values: list[object]
+    ) -> list[Difference]:
+        in_spec = self.run.peek_each(names, s.node)
+        if in_spec == values:
+            return []
+        return [
+            Difference(name, repr(s.node), spec, value)
+            for name, spec, value in zip(names, in_spec, values, strict=True)
+            if spec != value
+        ]
 
     def _of_commit(self, s: NodeState, view: View) -> list[Difference]:
         """The commit index never falls, and is never beyond the spec's.
@@ -113,7 +116,7 @@ class Comparison:
 
     def of_messages(self, mark: int, sent: Sequence[messages.Message]) -> list[Difference]:
         """The messages that a node sends and the spec has not sent."""
-        if len(self._low) == 1:
+        if not sent or len(self._low) == 1:
             return []  # a single node sends nothing; in the spec it sends messages to itself
         return unknown_messages(self.run, mark, self.translation.translate_all(sent))
 

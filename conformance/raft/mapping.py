@@ -11,6 +11,7 @@ this is enough.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cache
 from typing import Any, NamedTuple, Protocol
 
 from conformance.judging.checker import Unreadable, WrongEvent
@@ -126,6 +127,7 @@ class NodeState:
     """The index of the last entry that the state machine has applied."""
 
 
+@cache
 def node(n: int | None) -> spec.Node | None:
     """The node of the spec for a node's number."""
     return None if n is None else spec.Node(n - 1)
@@ -162,12 +164,16 @@ def snapshot_index(s: NodeState) -> Index:
     return Index(found.last_index if found is not None else 0)
 
 
+VARIABLES = ("current_term", "voted_for", "role", "snapshot_index")
+"""The variables of a node that must equal the spec's, except its log."""
+
+
+def values(s: NodeState) -> list[object]:
+    """The value of each of `VARIABLES`."""
+    on_disk = s.host.disk.storage.hard_state()
+    return [Term(on_disk.current_term), node(on_disk.voted_for), s.view.role, snapshot_index(s)]
+
+
 def cells(s: NodeState) -> dict[tuple[str, tuple[Any, ...]], object]:
-    """The variables of a node that must equal the spec's, except its log."""
-    n, on_disk = (s.node,), s.host.disk.storage.hard_state()
-    return {
-        ("current_term", n): Term(on_disk.current_term),
-        ("voted_for", n): node(on_disk.voted_for),
-        ("role", n): s.view.role,
-        ("snapshot_index", n): snapshot_index(s),
-    }
+    """The same values, by variable and keys."""
+    return {(name, (s.node,)): value for name, value in zip(VARIABLES, values(s), strict=True)}

@@ -34,7 +34,7 @@ from model_check.behaviour.trace import Origin, Trace
 from spec.language import Map, NotEnabled, Protocol, State, Step, ir
 from spec.language.context import activate, active
 from spec.language.types import EnumType, SortType
-from spec.language.values import Sort, SparseMap, Undefined, elements, quorums
+from spec.language.values import SparseMap, Undefined, elements, quorums
 
 # The exceptions that CPython raises if an expression has no value.
 _UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, IndexError, KeyError)
@@ -143,11 +143,10 @@ class Run:
         for (cls, size, domain), value in zip(domains, arguments):  # noqa: B905  # as many, see above
             if type(value) is not cls and cls is not object:
                 return False
-            if not (
-                0 <= (value.number if isinstance(value, Sort) else value) < size
-                if size
-                else domain is None or value in domain
-            ):
+            if size:
+                if not 0 <= (value if isinstance(value, int) else value.number) < size:
+                    return False
+            elif domain is not None and value not in domain:
                 return False
         return True
 
@@ -206,6 +205,11 @@ class Run:
     def steps(self) -> list[Step]:
         """The steps taken so far."""
         return [self._step(action, arguments) for action, arguments in self._taken]
+
+    @property
+    def actions(self) -> list[str]:
+        """The action of each step taken so far."""
+        return [action for action, _ in self._taken]
 
     @property
     def state(self) -> State:

@@ -19,8 +19,11 @@ _CATCH_UP = "A new node catches up before it votes (dissertation, section 4.2.1)
 
 def is_quorum(members: Members, nodes: Collection[int]) -> bool:
     """Whether some nodes can decide. The implementation's own count is what is tested."""
-    groups = filter(None, (members.voters, members.old_voters))
-    return all(2 * sum(n in nodes for n in group) > len(group) for group in groups)
+    return _is_majority(nodes, members.voters) and _is_majority(nodes, members.old_voters)
+
+
+def _is_majority(nodes: Collection[int], group: Collection[int]) -> bool:
+    return not group or 2 * len({*group}.intersection(nodes)) > len(group)
 
 
 def votes_in(members: Members, n: int) -> bool:

@@ -67,8 +67,9 @@ class Acknowledgements:
         An entry stays decided when the members change.
         """
         for index in sorted({*self._held.values()}, reverse=True):
-            holders = [n for n, held in self._held.items() if held >= index]
-            if index > max(self._inherited, self._decided) and is_quorum(members, holders):
+            if index <= max(self._inherited, self._decided):
+                break
+            if is_quorum(members, [n for n, held in self._held.items() if held >= index]):
                 self._decided = index
         return self._decided
 

@@ -90,7 +90,10 @@ def subsets(sort: type[S]) -> list[frozenset[S]]:
 
 def is_quorum(members: frozenset[S] | set[S], sort: type[S]) -> bool:
     """Whether a set contains a quorum of the sort."""
-    return any(q <= members for q in quorums(sort))
+    context = active()
+    everyone = elements(sort, context.sizes[sort])
+    numbers = {number for number, element in enumerate(everyone) if element in members}
+    return any(map(numbers.issuperset, context.quorums[sort](len(everyone))))
 
 
 def is_majority(members: frozenset[S] | set[S], of: frozenset[S] | set[S]) -> bool:

@@ -20,16 +20,15 @@ class _Record:
 
     # No field has a name of this form.
     __slots__ = ("__hashed__",)
-    __hashed__: int
+    __hashed__: int | None
     __values__: ClassVar[Callable[[Any], tuple[Any, ...]]]
 
     def __hash__(self) -> int:
-        try:
-            return self.__hashed__
-        except AttributeError:
+        found = self.__hashed__
+        if found is None:
             found = hash(type(self).__values__(self))
             object.__setattr__(self, "__hashed__", found)
-            return found
+        return found
 
     def __repr__(self) -> str:
         fields = ", ".join(f"{name}={show(getattr(self, name))}" for name in type(self).__slots__)
@@ -72,6 +71,7 @@ def _maker(cls: type, names: list[str]) -> Any:
         f"def __new__({', '.join(['__cls__', *names])}):",
         "    __made__ = __make__(__changeable__)",
         *(f"    __made__.{name} = {name}" for name in names),
+        "    __made__.__hashed__ = None",
         "    __made__.__class__ = __cls__",
         "    return __made__",
     ]
