@@ -13,6 +13,7 @@ compared up to its first difference, because its later events answer only the ne
 
 **Did the check reach the change?** `changes.py` compares the statements of both versions
 (`statements.py`), so comments, layout, moved functions and new names (`renames.py`) are no change.
-Each changed statement and each changed condition gets a probe (`probes.py`). `reach.py` lists
+Each changed statement and each changed condition (`conditions.py`) gets a probe (`probes.py`). So
+does each clamp or slice (`bounds.py`) that depends on a number (`thresholds.py`). `reach.py` lists
 those that neither a run nor the proof has reached, and `exemptions.py` says which do not count.
 """

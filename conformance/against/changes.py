@@ -1,32 +1,36 @@
 """What a change has added and removed: statements, and the branches within them.
 
 A branch is one outcome of a condition. Each new operand of `and` and `or` is a condition, too.
-So `return lag > 10_000 or ...` hides no more than the same mistake on two lines.
+So `return lag > 10_000 or ...` hides no more than the same mistake on two lines. Where a
+threshold is involved, so is each comparison, and each bound must take effect.
 """
 
 from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Collection, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
+from functools import cached_property
 
-from conformance.against.exemptions import Exemptions, otherwise
+from conformance.against.bounds import Bound, bounds_of
+from conformance.against.conditions import (
+    Cases,
+    comparisons_of,
+    is_last_member,
+    operands_of,
+    positive,
+    tests_of,
+)
+from conformance.against.exemptions import INVALID_INPUT, Exemptions, otherwise
 from conformance.against.renames import renamed_variables, renames_between
-from conformance.against.statements import Function, Statement, Version
-
-_OPPOSITES: dict[type[ast.cmpop], ast.cmpop] = {
-    ast.NotEq: ast.Eq(),
-    ast.IsNot: ast.Is(),
-    ast.NotIn: ast.In(),
-    ast.GtE: ast.Lt(),
-    ast.LtE: ast.Gt(),
-}
+from conformance.against.statements import Function, Statement, Version, names_in
+from conformance.against.thresholds import Thresholds
 
 
 @dataclass(frozen=True)
 class Target:
-    """Something that a run should reach: a statement, the body of a lambda, or a branch."""
+    """Something that a run should reach: a statement, the body of a lambda, a branch or a bound."""
 
     function: Function
     statement: Statement
@@ -38,16 +42,28 @@ class Target:
     """Of a branch: the value of its condition."""
     next_line: int | None = None
     """Of a branch: a line that runs only after it, if there is one."""
+    bound: Bound | None = None
+    has_new_threshold: bool = False
+    """Of a branch: whether it depends on a number that the old code lacks there."""
 
 
-@dataclass
+@dataclass(eq=False)
 class _Edit:
     """The statements that only one version of a function has."""
 
     function: Function
-    statements: list[Statement] = field(default_factory=list)
+    statements: list[Statement]
     renamed: Callable[[str], str] = str
     """Gives a text of this function the names of the new version."""
+    other: _Edit | None = None
+    """The other version of the function."""
+
+    @cached_property
+    def cases(self) -> Cases:
+        return Cases(self.function, self.renamed)
+
+    def spellings(self, condition: ast.expr) -> set[str]:
+        return {self.renamed(positive(c)) for c in (condition, self.cases.spelled_out(condition))}
 
 
 class Changes:
@@ -55,22 +71,23 @@ class Changes:
 
     Attributes:
         renames: The names that were replaced everywhere.
-        successors: The new version of each old function that is still there.
+        successors: The new version of each old function, or of its caller if it was inlined.
         added: The targets in the new version.
-        removed: The targets in the old version, in functions that are still there.
+        removed: The targets in the old version, in functions with a successor.
     """
 
     def __init__(self, old: Version, new: Version, refusals: Collection[str]) -> None:
         self.old, self.new = old, new
         self.renames = renames_between(old, new)
         self.successors = self._match_functions()
-        before = [_Edit(f, f.statements, self.renames) for f in old.functions]
-        after = {f: _Edit(f, f.statements) for f in new.functions}
-        for edit in before:
-            if edit.function in self.successors:
-                self._drop_unchanged(edit, after[self.successors[edit.function]])
-        self.added = _targets([*after.values()], before, Exemptions(new, refusals))
-        removed = _targets(before, [*after.values()], Exemptions(old, refusals))
+        before, after = _Side(old, refusals, self.renames), _Side(new, refusals, str)
+        for function, successor in self.successors.items():
+            self._drop_unchanged(before, function, after, successor)
+        for side in (before, after):
+            side.thresholds.follow(s for edit in side.edits.values() for s in edit.statements)
+        self.successors |= self._match_inlined()
+        self.added = [*_Targets(after, before, are_added=True)]
+        removed = _Targets(before, after, are_added=False)
         self.removed = [target for target in removed if target.function in self.successors]
 
     def _match_functions(self) -> dict[Function, Function]:
@@ -93,51 +110,142 @@ class Changes:
                     found[function] = alike.pop(0)
         return found
 
-    def _drop_unchanged(self, old: _Edit, new: _Edit) -> None:
-        variables = renamed_variables(old.function, new.function, self.renames)
+    def _match_inlined(self) -> dict[Function, Function]:
+        gone = [function for function in self.old.functions if function not in self.successors]
+        found = {}
+        for caller, successor in self.successors.items() if gone else ():
+            names = set() if caller.runs_at_import else names_in([caller.node])
+            found |= {f: successor for f in gone if f.name.rpartition(".")[2] in names}
+        return found
+
+    def _drop_unchanged(
+        self, before: _Side, function: Function, after: _Side, successor: Function
+    ) -> None:
+        old, new = before.edits[function], after.edits[successor]
+        old.other, new.other = new, old
+        variables = renamed_variables(function, successor, self.renames)
         old.renamed = lambda text: variables(self.renames(text))
-        matcher = SequenceMatcher(None, _lines(old), _lines(new), autojunk=False)
+        matcher = SequenceMatcher(None, before.lines(old), after.lines(new), autojunk=False)
         edits = [edit for edit in matcher.get_opcodes() if edit[0] != "equal"]
         old.statements = [s for _, low, high, _, _ in edits for s in old.statements[low:high]]
         new.statements = [s for _, _, _, low, high in edits for s in new.statements[low:high]]
 
 
-def _lines(edit: _Edit) -> list[str]:
-    return [edit.renamed(f"{s.context} {s.text}") for s in edit.statements]
+class _Side:
+    """One version, with the edits of its functions."""
+
+    def __init__(
+        self, version: Version, refusals: Collection[str], renamed: Callable[[str], str]
+    ) -> None:
+        self.version = version
+        self.edits = {f: _Edit(f, f.statements, renamed) for f in version.functions}
+        self.exemptions = Exemptions(version, refusals)
+        self.thresholds = Thresholds(version)
+
+    def lines(self, edit: _Edit) -> list[str]:
+        """What is compared. A statement also changes with the value of a constant in it."""
+        return [
+            edit.renamed(f"{s.context} {s.text} {sorted(self.numbers([s]))}")
+            for s in edit.statements
+        ]
+
+    def numbers(self, statements: list[Statement]) -> set[float]:
+        roots = [root for s in statements for root in (s.head, *s.guards)]
+        return {number for root in roots for number in self.thresholds.of(root)}
 
 
-def _targets(edits: list[_Edit], others: list[_Edit], exemptions: Exemptions) -> list[Target]:
-    # An operand that was only moved or negated decides nothing new.
-    kept = {
-        edit.renamed(_positive(condition))
-        for edit in others
-        for statement in edit.statements
-        for condition in (*_tests(statement), *_operands(statement))
-    }
-    found: list[Target] = []
-    for edit in edits:
-        for statement in edit.statements:
-            fresh = [o for o in _operands(statement) if edit.renamed(_positive(o)) not in kept]
-            found += _targets_in(edit.function, statement, fresh, exemptions)
-    return found
+class _Targets:
+    """The targets of one version: all in its edits that the other version lacks."""
 
+    def __init__(self, own: _Side, other: _Side, *, are_added: bool) -> None:
+        self._own, self._other, self._are_added = own, other, are_added
+        # What was only moved or negated decides nothing new.
+        self._moved: set[str] = set()
+        self._moved_numbers: set[float] = set()
+        for edit in other.edits.values():
+            if not edit.function.runs_at_import:
+                self._moved_numbers |= other.numbers(edit.statements)
+            for s in edit.statements:
+                bounded = [p for p in s.parts if isinstance(p, ast.expr) and any(bounds_of(p))]
+                for part in (*tests_of(s), *operands_of(s), *comparisons_of(s), *bounded):
+                    self._moved |= edit.spellings(part)
 
-def _targets_in(
-    function: Function, statement: Statement, operands: list[ast.expr], exemptions: Exemptions
-) -> Iterator[Target]:
-    node, exemption = statement.node, exemptions.of(statement)
-    yield Target(function, statement, node, statement.text, exemption)
-    for inner in ast.walk(statement.head):
-        if isinstance(inner, ast.Lambda):
-            yield Target(function, statement, inner.body, ast.unparse(inner), exemption)
-    if function.runs_at_import or isinstance(node, ast.Assert):
-        return  # their conditions always have the same value
-    exemption = exemptions.of_conditions(statement)
-    for condition in (*operands, *_tests(statement)):
-        text = ast.unparse(condition)
-        for outcome in (True, False):
-            line = _line_after(statement, condition, outcome)
-            yield Target(function, statement, condition, text, exemption, outcome, line)
+    def __iter__(self) -> Iterator[Target]:
+        for edit in self._own.edits.values():
+            for statement in edit.statements:
+                if not self._is_in_kept_case(edit, statement):
+                    yield from self._in(edit, statement)
+
+    def _in(self, edit: _Edit, statement: Statement) -> Iterator[Target]:
+        exemption = self._own.exemptions.of(statement)
+        whole = Target(edit.function, statement, statement.node, statement.text, exemption)
+        yield whole
+        for inner in statement.parts:
+            if isinstance(inner, ast.Lambda):
+                yield replace(whole, node=inner.body, text=ast.unparse(inner))
+        if edit.function.runs_at_import:
+            return  # its conditions always have the same value
+        if isinstance(statement.node, ast.Assert):
+            # That it holds in small runs says nothing. But a proof of its line shows that it does.
+            test, line = statement.node.test, statement.node.lineno
+            if self._are_added and self._has_new_threshold(edit, test):
+                yield replace(whole, node=test, outcome=False, next_line=line)
+            return
+        yield from self._branches(edit, whole)
+        for part in statement.parts:
+            for bound in bounds_of(part):
+                is_new = not isinstance(part, ast.expr) or self._is_new(edit, part)
+                if is_new and self._own.thresholds.of(bound.node):
+                    yield replace(self._part_of(edit, whole, bound.node), outcome=True, bound=bound)
+
+    def _branches(self, edit: _Edit, whole: Target) -> Iterator[Target]:
+        statement = whole.statement
+        comparisons = filter(self._own.thresholds.of, comparisons_of(statement))
+        parts = [c for c in (*operands_of(statement), *comparisons) if self._is_new(edit, c)]
+        for condition in (*parts, *tests_of(statement)):
+            branch = self._part_of(edit, whole, condition)
+            is_test = isinstance(statement.node, ast.If) and condition is statement.node.test
+            is_certain = is_last_member(condition, statement, self._own.version)
+            for outcome in [True] if is_certain else [True, False]:
+                if not (is_test and self._is_kept(edit, statement, outcome)):
+                    line = _line_after(statement, condition, outcome)
+                    yield replace(branch, outcome=outcome, next_line=line)
+
+    def _part_of(self, edit: _Edit, whole: Target, node: ast.expr) -> Target:
+        exemptions = self._own.exemptions
+        exemption = exemptions.of_conditions(whole.statement)
+        is_new = self._are_added and self._has_new_threshold(edit, node)
+        # Correct nodes know nothing of a new threshold, so a message beyond it may be valid.
+        if is_new and exemption == INVALID_INPUT and exemptions.may_reject_peers(edit.function):
+            exemption = ""
+        text = ast.unparse(node)
+        return replace(whole, node=node, text=text, exemption=exemption, has_new_threshold=is_new)
+
+    def _is_new(self, edit: _Edit, part: ast.expr) -> bool:
+        return self._has_new_threshold(edit, part) or not edit.spellings(part) & self._moved
+
+    def _has_new_threshold(self, edit: _Edit, part: ast.expr) -> bool:
+        numbers = self._own.thresholds.of(part) - self._moved_numbers
+        if numbers and edit.other is not None:
+            numbers -= self._other.numbers(edit.other.function.statements)
+        return bool(numbers)
+
+    def _is_kept(self, edit: _Edit, statement: Statement, outcome: bool) -> bool:
+        """Whether the other version does the same whenever an `if` takes one of its branches."""
+        if edit.other is None or not isinstance(statement.node, ast.If):
+            return False
+        if self._has_new_threshold(edit, edit.cases.spelled_out(statement.node.test)):
+            return False
+        return edit.cases.of(statement, outcome) <= edit.other.cases.all
+
+    def _is_in_kept_case(self, edit: _Edit, statement: Statement) -> bool:
+        """Whether this is the way out of such a branch, as the `return` of a guard is."""
+        parent, node = statement.parent, statement.node
+        if parent is None or not isinstance(parent.node, ast.If):
+            return False
+        leaves = isinstance(node, ast.Return | ast.Continue | ast.Break | ast.Raise)
+        is_plain = leaves and not self._own.numbers([statement])
+        return is_plain and self._is_kept(edit, parent, node in parent.node.body)
 
 
 def _line_after(statement: Statement, condition: ast.expr, outcome: bool) -> int | None:
@@ -152,38 +260,3 @@ def _line_after(statement: Statement, condition: ast.expr, outcome: bool) -> int
         return None
     block = node.body if outcome else otherwise(statement)
     return block[0].lineno if block and block[0].lineno > node.lineno else None
-
-
-def _tests(statement: Statement) -> Iterator[ast.expr]:
-    """The whole conditions of a statement."""
-    for node in ast.walk(statement.head):
-        if isinstance(node, ast.comprehension):
-            yield from node.ifs
-        elif isinstance(node, ast.If | ast.While | ast.IfExp):
-            yield from [] if isinstance(node.test, ast.Constant) else [node.test]
-
-
-def _operands(statement: Statement) -> Iterator[ast.expr]:
-    """The operands of `and` and `or`, except a default value, as in `given or []`."""
-    tested = {node for test in _tests(statement) for node in ast.walk(test)}
-    for node in ast.walk(statement.head):
-        if isinstance(node, ast.BoolOp):
-            *first, last = node.values
-            decides = node in tested or isinstance(last, ast.Compare | ast.UnaryOp)
-            operands = node.values if decides else first
-            yield from (o for o in operands if not isinstance(_without_not(o), ast.BoolOp))
-
-
-def _without_not(condition: ast.expr) -> ast.expr:
-    while isinstance(condition, ast.UnaryOp) and isinstance(condition.op, ast.Not):
-        condition = condition.operand
-    return condition
-
-
-def _positive(condition: ast.expr) -> str:
-    """The same text for a condition and for its opposite."""
-    condition = _without_not(condition)
-    if isinstance(condition, ast.Compare) and len(condition.ops) == 1:
-        operator = _OPPOSITES.get(type(condition.ops[0]), condition.ops[0])
-        condition = ast.Compare(condition.left, [operator], condition.comparators)
-    return ast.unparse(condition)

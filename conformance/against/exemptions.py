@@ -10,12 +10,13 @@ import ast
 import re
 from collections.abc import Collection, Iterator
 
-from conformance.against.statements import Function, Statement, Version, names_in
+from conformance.against.statements import Function, Statement, Version, last_name, names_in
 
 TRACING, INVALID_INPUT = "tracing", "invalid input"
 
 _TRACING_FILE = re.compile(r"/trac(e|er|ing)(_\w+)?\.py$")
 _BUILT_IN_ERRORS = {"ValueError", "TypeError", "AssertionError"}
+_OF_THE_CALLER = {"UsageError", "ConfigError", "ValueError", "TypeError"}
 _JUMPS = (ast.Return, ast.Break, ast.Continue)
 
 
@@ -31,6 +32,9 @@ class Exemptions:
         self._functions = version.functions
         own = self._subclasses({"Exception", "RuntimeError", *_BUILT_IN_ERRORS})
         self._errors = (own | _BUILT_IN_ERRORS) - self._subclasses(refusals) - {*refusals}
+        nodes = [node for tree in version.trees.values() for node in ast.walk(tree)]
+        fields = [node for node in nodes if isinstance(node, ast.Attribute)]
+        self._read = {field.attr for field in fields if isinstance(field.ctx, ast.Load)}
         self._checks = self._find_checks()
         self._reasons: dict[Statement, str] = {}
         for function in self._functions:
@@ -51,7 +55,33 @@ class Exemptions:
         if _needs_tracer(node.test) or _lacks_tracer(node.test):
             return TRACING
         branches = node.body, otherwise(statement)
-        return INVALID_INPUT if any(map(self._rejects, branches)) else ""
+        is_check = any(map(self._rejects, branches)) or self._for_strangers(statement)
+        return INVALID_INPUT if is_check else ""
+
+    def may_reject_peers(self, function: Function) -> bool:
+        """Whether a check may reject more than the arguments of the node's own caller."""
+        constants = [n.value for n in ast.walk(function.node) if isinstance(n, ast.Constant)]
+        if _describes(function) and "" not in constants:
+            return False  # it always has a text, so it decides nothing
+        name = function.name.rpartition(".")[2]
+        users = (f for f in self._functions if not f.runs_at_import and name in names_in([f.node]))
+        errors = _raised(function) or {error for user in users for error in _raised(user)}
+        errors &= self._errors
+        return not errors or not errors <= _OF_THE_CALLER
+
+    def _for_strangers(self, statement: Statement) -> list[ast.stmt]:
+        """The branch of an `if` that only counts a message and drops it, because of its sender."""
+        node = statement.node
+        if not isinstance(node, ast.If):
+            return []
+        operands = node.test.values if isinstance(node.test, ast.BoolOp) else [node.test]
+        if not all("sender" in names_in([operand]) for operand in operands):
+            return []
+        for branch in node.body, otherwise(statement):
+            match branch:
+                case [ast.AugAssign(target=ast.Attribute(attr=counter)), ast.Return(value=None)]:
+                    return [] if counter in self._read else branch
+        return []
 
     def _subclasses(self, bases: Collection[str]) -> set[str]:
         classes = [f.node for f in self._functions if isinstance(f.node, ast.ClassDef)]
@@ -67,9 +97,14 @@ class Exemptions:
         return not any(isinstance(node, _JUMPS) for node in _nodes(block))
 
     def _is_rejection(self, node: ast.stmt) -> bool:
-        if not isinstance(node, ast.Raise) or node.exc is None:
-            return False
-        return _called(node.exc) in self._errors
+        match node:
+            case ast.Raise(exc=ast.expr() as error):
+                return last_name(error) in self._errors
+            case ast.Expr(value=ast.Call() as call):
+                return last_name(call) == "assert_never"
+            case ast.Assert(test=ast.Constant(value=False)):
+                return True
+        return False
 
     def _find_checks(self) -> set[Function]:
         """The functions that do nothing but reject, by themselves or through other such ones."""
@@ -85,7 +120,7 @@ class Exemptions:
         rejects = False
         for statement in [] if function.runs_at_import else function.statements:
             node = statement.node
-            is_check = isinstance(node, ast.Expr) and _called(node.value) in checks
+            is_check = isinstance(node, ast.Expr) and last_name(node.value) in checks
             if is_check or self._is_rejection(node):
                 rejects = True
             elif _has_other_effect(statement):
@@ -110,6 +145,8 @@ class Exemptions:
             is_guard = isinstance(earlier.node, ast.If) and _lacks_tracer(earlier.node.test)
             if is_guard and node in otherwise(earlier):
                 return TRACING
+            if node in self._for_strangers(earlier):
+                return INVALID_INPUT
         return INVALID_INPUT if self._rejects(statement.rest) else ""
 
     def _add_helpers(self) -> None:
@@ -142,14 +179,9 @@ def _nodes(block: list[ast.stmt]) -> Iterator[ast.AST]:
     return (node for statement in block for node in ast.walk(statement))
 
 
-def _called(node: ast.expr) -> str:
-    """The last name in `errors.UsageError(...)`."""
-    match node:
-        case ast.Call(func=function):
-            return _called(function)
-        case ast.Name(id=name) | ast.Attribute(attr=name):
-            return name
-    return ""
+def _raised(function: Function) -> set[str]:
+    nodes = ast.walk(function.node)
+    return {last_name(node.exc) for node in nodes if isinstance(node, ast.Raise) and node.exc}
 
 
 def _has_other_effect(statement: Statement) -> bool:

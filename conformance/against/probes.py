@@ -9,22 +9,36 @@ from __future__ import annotations
 import ast
 import copy
 import gc
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from types import CodeType, FunctionType, ModuleType
 from typing import TypeVar
 
+from conformance.against.bounds import Bound
 from conformance.against.changes import Target
 from conformance.against.statements import Version
+from conformance.making.large_numbers import value_of
+from conformance.making.limits import Small, lowered_code, small_limits
 
 T = TypeVar("T")
 
 _SELF = "\0the probes"
 """A constant that stands for the probes until the code is compiled. So a module needs no global."""
+_MOST_OPERANDS = 64
+"""A chain of comparisons may end early, and then leaves its operands behind."""
 
 
 @dataclass(frozen=True)
+class _File:
+    name: str
+    module: ModuleType
+    functions: dict[FunctionType, CodeType]
+    """Each with its code as it was imported."""
+
+
+@dataclass(frozen=True, eq=False)
 class _Swap:
     function: FunctionType
     plain: CodeType
@@ -38,13 +52,19 @@ class Probes:
         self._version = version
         self.files = sorted({target.function.file for target in targets})
         """The files with probes."""
-        nodes = dict.fromkeys(target.node for target in targets)
-        self._numbers: dict[ast.AST, int] = {node: number for number, node in enumerate(nodes)}
-        self._conditions = {target.node for target in targets if target.outcome is not None}
+        watched = dict.fromkeys(target.bound or target.node for target in targets)
+        self._numbers: dict[ast.AST | Bound, int] = {w: number for number, w in enumerate(watched)}
+        self._conditions = {t.node for t in targets if t.outcome is not None and not t.bound}
+        self._entered = {t.node for t in targets if t.outcome is None}
+        self._bounds = {self._numbers[t.bound]: t.bound for t in targets if t.bound}
+        # Each is a stack, because an operand may call the same function again.
+        self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
         self._plain: set[tuple[int, bool | None]] = set()
         self._featured: set[tuple[int, bool | None]] = set()
         self._seen = self._plain
-        self._swaps: list[_Swap] = []
+        self._prepared: list[_File] = []
+        self._swaps: dict[tuple[str, Small], list[_Swap]] = {}
+        self._inserted: set[_Swap] = set()
 
     def begin_run(self, has_features: bool) -> None:
         """A run begins, with or without the optional features that the proof leaves out."""
@@ -53,12 +73,12 @@ class Probes:
 
     def has_reached(self, target: Target) -> bool:
         """Whether some run has reached a target."""
-        key = self._numbers[target.node], target.outcome
+        key = self._numbers[target.bound or target.node], target.outcome
         return key in self._plain or key in self._featured
 
     def needs_features(self, target: Target) -> bool:
         """Whether runs have evaluated a branch's condition, but only with optional features."""
-        keys = {(self._numbers[target.node], outcome) for outcome in (True, False)}
+        keys = {(self._numbers[target.bound or target.node], outcome) for outcome in (True, False)}
         return bool(keys & self._featured) and not keys & self._plain
 
     # --- What the code calls
@@ -72,71 +92,112 @@ class Probes:
         self._seen.add((number, bool(value)))
         return value
 
+    def hold(self, number: int, value: T) -> T:
+        """An operand of a bound has a value."""
+        self._operands[number].append(value)
+        return value
+
+    def weigh(self, number: int, value: T) -> T:
+        """The last operand of a bound has a value."""
+        bound, held = self._bounds[number], self._operands[number]
+        # A probe must not make the code fail. A bound that it cannot judge stays unreached.
+        with suppress(TypeError, ValueError, IndexError, OverflowError):
+            earlier = [held.pop() for _ in bound.operands[1:]]
+            self._seen.add((number, bound.takes_effect(*reversed(earlier), value)))
+        return value
+
     # --- How they get into the code
 
-    def compile(self, file: str, path: str) -> CodeType:
+    def compile(self, file: str, path: str, small: Small = frozenset()) -> CodeType:
         """The code of a file, with its probes. Tracebacks show `path`."""
-        (tree,) = self._with_probes(self._version.trees[file])
+        (tree,) = self._with_probes(self._version.trees[file], dict(small))
         assert isinstance(tree, ast.Module), "a module gets no probe"
         ast.fix_missing_locations(tree)
-        return self._bound(compile(tree, path, "exec", dont_inherit=True))
+        return self._linked(compile(tree, path, "exec", dont_inherit=True))
 
     def prepare(self, file: str, module: ModuleType) -> None:
         """Find the functions of an imported file.
 
         A function that is not the one in the file gets no probes, so its targets stay unreached.
         """
-        path = module.__file__ or file
-        plain = _codes(compile(self._version.files[file], path, "exec", dont_inherit=True))
-        probed = _codes(self.compile(file, path))
-        codes = {code: probed[key] for key, code in plain.items() if key in probed}
         # This also finds the functions that only a table, a property or a closure holds.
-        for function in gc.get_referrers(vars(module)):
-            if isinstance(function, FunctionType) and function.__code__ in codes:
-                self._swaps.append(_Swap(function, function.__code__, codes[function.__code__]))
+        functions = [f for f in gc.get_referrers(vars(module)) if isinstance(f, FunctionType)]
+        self._prepared.append(_File(file, module, {f: f.__code__ for f in functions}))
 
     def insert(self) -> None:
-        """Give the functions their probes, except one in which a run has made a number small."""
-        for swap in self._swaps:
-            if swap.function.__code__ is swap.plain:
-                swap.function.__code__ = swap.probed
+        """Give the functions their probes, also those in which a run has made a number small."""
+        for file in self._prepared:
+            small = small_limits(file.module)
+            if (file.name, small) not in self._swaps:
+                self._swaps[file.name, small] = self._find_swaps(file, small)
+            for swap in self._swaps[file.name, small]:
+                if swap.function.__code__ is swap.plain:
+                    swap.function.__code__ = swap.probed
+                    self._inserted.add(swap)
 
     def remove(self) -> None:
         """Give the functions their own code back."""
-        for swap in self._swaps:
+        while self._inserted:
+            swap = self._inserted.pop()
             if swap.function.__code__ is swap.probed:
                 swap.function.__code__ = swap.plain
 
-    def _with_probes(self, node: ast.AST) -> list[ast.AST]:
+    def _find_swaps(self, file: _File, small: Small) -> list[_Swap]:
+        path = file.module.__file__ or file.name
+        plain = _codes(compile(self._version.files[file.name], path, "exec", dont_inherit=True))
+        probed = _codes(self.compile(file.name, path, small))
+        codes = {code: probed[key] for key, code in plain.items() if key in probed}
+        lowered = lowered_code(file.module, small)
+        known = [(function, code) for function, code in file.functions.items() if code in codes]
+        return [_Swap(function, lowered.get(code, code), codes[code]) for function, code in known]
+
+    def _with_probes(self, node: ast.AST, small: dict[int, int]) -> list[ast.AST]:
         """A copy of a node with its probes. That of a statement stands before it."""
+        twin = self._with_inner_probes(node, small)
+        if isinstance(twin, ast.expr):
+            return [ast.copy_location(self._watched(node, twin), node)]
+        if node in self._entered:
+            return [ast.copy_location(ast.Expr(_call("enter", self._numbers[node])), node), twin]
+        return [twin]
+
+    def _with_inner_probes(self, node: ast.AST, small: dict[int, int]) -> ast.AST:
+        if (number := value_of(node)) in small:
+            return ast.Constant(small[number])
+        inner = small if number is None else {}  # `4 * 1024` is one number
         twin = copy.copy(node)
         for name, value in ast.iter_fields(node):
             if isinstance(value, ast.AST):
-                setattr(twin, name, *self._with_probes(value))
+                setattr(twin, name, *self._with_probes(value, inner))
             elif isinstance(value, list):
-                parts = [self._with_probes(v) if isinstance(v, ast.AST) else [v] for v in value]
+                parts = [
+                    self._with_probes(v, inner) if isinstance(v, ast.AST) else [v] for v in value
+                ]
                 setattr(twin, name, [item for part in parts for item in part])
-        if node not in self._numbers:
-            return [twin]
-        number = ast.Constant(self._numbers[node])
-        if not isinstance(twin, ast.expr):
-            return [ast.copy_location(ast.Expr(_call("enter", number)), node), twin]
-        if node in self._conditions:
-            return [ast.copy_location(_call("decide", number, twin), node)]
-        return [ast.copy_location(ast.BoolOp(ast.Or(), [_call("enter", number), twin]), node)]
+        return twin
 
-    def _bound(self, code: CodeType) -> CodeType:
+    def _watched(self, node: ast.AST, twin: ast.expr) -> ast.expr:
+        for number, bound in self._bounds.items():
+            if node in bound.operands:
+                twin = _call("weigh" if node is bound.operands[-1] else "hold", number, twin)
+        if node in self._conditions:
+            twin = _call("decide", self._numbers[node], twin)
+        if node in self._entered:
+            twin = ast.BoolOp(ast.Or(), [_call("enter", self._numbers[node]), twin])
+        return twin
+
+    def _linked(self, code: CodeType) -> CodeType:
         constants = list(code.co_consts)
         for position, constant in enumerate(constants):
             if isinstance(constant, CodeType):
-                constants[position] = self._bound(constant)
+                constants[position] = self._linked(constant)
             elif isinstance(constant, str) and constant == _SELF:
                 constants[position] = self
         return code.replace(co_consts=tuple(constants))
 
 
-def _call(method: str, *arguments: ast.expr) -> ast.Call:
-    return ast.Call(ast.Attribute(ast.Constant(_SELF), method, ast.Load()), [*arguments], [])
+def _call(method: str, number: int, *values: ast.expr) -> ast.Call:
+    function = ast.Attribute(ast.Constant(_SELF), method, ast.Load())
+    return ast.Call(function, [ast.Constant(number), *values], [])
 
 
 def _codes(module: CodeType) -> dict[str, CodeType]:

@@ -15,7 +15,7 @@ ProvedLines: TypeAlias = Callable[[str], Collection[int]]
 
 @dataclass(frozen=True)
 class Gap:
-    """A statement that never ran, or a condition that never had some value."""
+    """A statement that never ran, a condition that never had some value, or an idle bound."""
 
     file: str
     line: int
@@ -26,6 +26,9 @@ class Gap:
     """Why the gap does not count; empty if it does."""
     is_removed: bool
     """Whether this is a line of the old code."""
+    is_bound: bool = False
+    """Whether this is a clamp, a slice or the like that never took effect."""
+    has_new_threshold: bool = False
 
 
 @dataclass(frozen=True)
@@ -54,6 +57,8 @@ def reach_of(changes: Changes, new: Probes, old: Probes | None, proved: ProvedLi
 
 def _is_proved(target: Target, proved: ProvedLines) -> bool:
     """The proof knows only lines. That it reaches `return rare or x` says nothing of `rare`."""
+    if target.has_new_threshold:
+        return False  # to give up beyond a threshold is safe, so the proof would not object
     lines = proved(target.function.file)
     statement = target.statement
     if target.node is not statement.node:
@@ -82,12 +87,22 @@ def _lost_cases(
 
 
 def _gaps(targets: list[Target], *, is_removed: bool) -> list[Gap]:
-    """One for each statement. Its first target explains the others."""
-    first = {target.statement: target for target in reversed(targets)}
+    """One for each statement. Its first target that counts explains the others."""
+    counted_first = sorted(targets, key=lambda target: bool(target.exemption))
+    first = {target.statement: target for target in reversed(counted_first)}
     ordered = sorted(
         first.values(), key=lambda t: (t.function.file, t.node.lineno, t.node.col_offset)
     )
     return [
-        Gap(t.function.file, t.node.lineno, t.text, t.outcome, t.exemption, is_removed)
+        Gap(
+            t.function.file,
+            t.node.lineno,
+            t.text,
+            t.outcome,
+            t.exemption,
+            is_removed,
+            is_bound=t.bound is not None,
+            has_new_threshold=t.has_new_threshold,
+        )
         for t in ordered
     ]

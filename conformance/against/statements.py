@@ -29,6 +29,16 @@ class Statement:
     parent: Statement | None
     """The compound statement around it."""
 
+    @property
+    def guards(self) -> list[ast.expr]:
+        """The conditions in the cases of a `match`."""
+        return _guards(self.node)
+
+    @property
+    def parts(self) -> list[ast.AST]:
+        """All nodes of its head and its guards."""
+        return [part for root in (self.head, *self.guards) for part in ast.walk(root)]
+
 
 @dataclass(eq=False)
 class Function:
@@ -91,6 +101,7 @@ class Version:
             head = _head_of(node)
             text = _text_of(head)
             context = depth if position else f"{depth} {opening}".rstrip()
+            context += "".join(f" if {ast.unparse(guard)}" for guard in _guards(node))
             statement = Statement(node, head, text, context, body[position:], parent)
             function.statements.append(statement)
             if isinstance(node, _DEFINITIONS):
@@ -130,6 +141,16 @@ def names_in(nodes: Iterable[ast.AST], *, only_bound: bool = False) -> set[str]:
     return found
 
 
+def last_name(node: ast.AST) -> str:
+    """The last name in `errors.UsageError(...)`; empty for an expression without one."""
+    match node:
+        case ast.Call(func=function):
+            return last_name(function)
+        case ast.Name(id=name) | ast.Attribute(attr=name):
+            return name
+    return ""
+
+
 def module_of(file: str) -> str:
     """The name under which Python imports a file."""
     return file.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
@@ -165,6 +186,10 @@ def _has_effect(node: ast.stmt) -> bool:
         case ast.If(test=ast.Name(id="TYPE_CHECKING"), orelse=[]):
             return False
     return True
+
+
+def _guards(node: ast.stmt) -> list[ast.expr]:
+    return [case.guard for case in node.cases if case.guard] if isinstance(node, ast.Match) else []
 
 
 def _head_of(node: ast.AST) -> ast.AST:

@@ -3,7 +3,8 @@
 Names say nothing, and a number need not have one. What counts is how the code uses it. A limit is
 only compared with, added, subtracted, sliced by, or given to `range`, `min` and their like. Such
 code should be right with any other limit, too. A mask or a tag must keep its value, and so must a
-number beyond which the code raises an error: the runs' valid input would become invalid.
+number beyond which the code raises an error: the runs' valid input would become invalid. The
+code may also divide by a limit, to count pages.
 
 A number is followed through assignments, defaults and the arguments of the package's functions.
 Equal numbers count as one, because the code may rely on their being equal.
@@ -75,7 +76,7 @@ def large_numbers(trees: Mapping[str, ast.Module]) -> list[LargeNumber]:
     for value, nodes in sorted(literals.items()):
         # A page of 1024 entries may end 1023 entries later. Neither number can change alone.
         stands_alone = value - 1 not in literals and value + 1 not in literals
-        is_limit = stands_alone and all(source.is_bound(node, set()) for node in nodes)
+        is_limit = stands_alone and source.is_limit(nodes)
         constants = tuple(name for node in nodes for name in source.constants(node))
         found.append(LargeNumber(value, constants, places[value], is_limit))
     return found
@@ -106,7 +107,23 @@ class _Source:
             return []
         return [_name(target) for target in _targets(self._parents[node])]
 
-    def is_bound(self, node: ast.expr, seen: set[ast.AST]) -> bool:
+    def is_limit(self, nodes: list[ast.expr]) -> bool:
+        """Whether a number is a bound in all these places. A mere divisor may be a unit."""
+        seen: set[ast.expr] = set()
+        if not all(self.is_bound(node, seen) for node in nodes):
+            return False
+        uses = [node for node in seen if self._holders(node) is None]
+        return not uses or not all(map(self._is_divisor, uses))
+
+    def _is_divisor(self, node: ast.expr) -> bool:
+        match self._parents[node]:
+            case ast.BinOp(op=ast.FloorDiv() | ast.Mod(), right=divisor):
+                return divisor is node
+            case ast.Call(func=ast.Name(id="divmod"), args=[_, divisor]):
+                return divisor is node
+        return False
+
+    def is_bound(self, node: ast.expr, seen: set[ast.expr]) -> bool:
         """Whether the value of an expression only bounds a count or an index, wherever it goes."""
         if node in seen:
             return True
@@ -117,6 +134,8 @@ class _Source:
             return all(self.is_bound(use, seen) for use in holders)
         if self._function(node) is None:
             return False  # what is computed at the import would keep the large value
+        if self._is_divisor(node):
+            return not self._guards_error(parent)  # it counts the pages
         match parent:
             case ast.Compare():
                 return _compares_sizes(parent) and not self._guards_error(parent)

@@ -16,8 +16,12 @@ from copy import deepcopy
 from dataclasses import dataclass
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
+from typing import TypeAlias
 
 from conformance.making.large_numbers import LARGE, SETTINGS, LargeNumber, large_numbers, value_of
+
+Small: TypeAlias = frozenset[tuple[int, int]]
+"""Pairs of a number in the code and its present value."""
 
 _WRAPPED = ("__wrapped__", "fget", "fset", "func")
 """Where decorators and properties keep their functions."""
@@ -68,6 +72,14 @@ def set_limit(package: str, name: str, value: int) -> None:
         setattr(owner, attribute, setting.value)
 
 
+def small_limits(module: ModuleType) -> Small:
+    """The numbers within the functions of a module that are small at present."""
+    for package, small in _small.items():
+        if module in _modules(package):
+            return frozenset((n, small[n]) for n in small if n in _literals_in_functions(module))
+    return frozenset()
+
+
 @contextmanager
 def limits_restored() -> Iterator[None]:
     """Afterwards, all limits are again those in the code."""
@@ -91,7 +103,7 @@ def _settings(package: str, small: dict[int, int]) -> Iterator[_Setting]:
         return type(value) is int and value in small
 
     for module in _modules(package):
-        recompiled = _recompiled(module, frozenset(small.items()))
+        recompiled = lowered_code(module, small_limits(module))
         for owner in _namespaces(module):
             for name, value in vars(owner).items():
                 if is_changed(value) and not name.startswith("__"):
@@ -121,9 +133,9 @@ class _Lower(ast.NodeTransformer):
 
 
 @functools.cache
-def _recompiled(module: ModuleType, small: frozenset[tuple[int, int]]) -> dict[CodeType, CodeType]:
+def lowered_code(module: ModuleType, small: Small) -> dict[CodeType, CodeType]:
     """For the code of each function in which one of some numbers stands: its code with others."""
-    if not _literals_in_functions(module) & dict(small).keys():
+    if not small:
         return {}
     tree, lowered = _tree(module), deepcopy(_tree(module))
     _Lower(dict(small)).visit(lowered)

@@ -219,6 +219,8 @@ class _Report:
             yield from map(_gap, shown)
             if gaps[len(shown) :]:
                 yield f"also {self._places(gaps[len(shown) :])}"
+            if refactor.proof.status is Status.PROVED and any(g.has_new_threshold for g in gaps):
+                yield "a new threshold needs a run, because the proof leaves out progress"
         elif reach.statements:
             changed = counted(reach.statements, "changed statement")
             if reach.branches:
@@ -323,4 +325,5 @@ def _repeated(obligations: int, reused: int) -> str:
 
 def _gap(gap: Gap) -> str:
     removed = ", now removed," if gap.is_removed else ""
-    return f"{gap.file}:{gap.line}{removed} {_NEVER[gap.outcome]}: {gap.text}"
+    never = "has a bound that never takes effect" if gap.is_bound else _NEVER[gap.outcome]
+    return f"{gap.file}:{gap.line}{removed} {never}: {gap.text}"

@@ -70,6 +70,10 @@ LIMITS = {
             n = 500
             return items if len(items) <= n else items[: 0 + n]
     """,
+    "a page that is counted": """
+        N = 500
+        def take(items): return [item for item in items[: 2 * N] if item // N == 0]
+    """,
     "a default": """
         def take(items, n=500): return items[:n]
     """,
@@ -147,6 +151,7 @@ OTHERS = {
     "a mask": ("MAX_BYTE = 255\ndef f(x): return x & MAX_BYTE", ["MAX_BYTE"]),
     "a tag": ("TAG = 200\ndef f(x): return x == TAG", ["TAG"]),
     "a unit": ("def f(x): return x * 1000", ["1000 at {}/__init__.py:1"]),
+    "a mere divisor": ("N = 100\ndef f(x): return x // N", ["N"]),
     "a mask in a helper": ("N = 255\ndef g(x, m): return x & m\ndef f(x): return g(x, N)", ["N"]),
     "a mask by an alias": ("from .sizes import N as M\ndef f(x): return x & M", ["N"]),
     "a bound on input": ("MAX = 500\ndef f(x):\n if len(x) > MAX: raise ValueError", ["MAX"]),

@@ -13,12 +13,14 @@ from conformance.against.probes import Probes
 from conformance.against.reach import reach_of
 from conformance.against.revision import read_working_tree
 from conformance.against.statements import Version
+from conformance.making.limits import limits_restored, set_limit
 from tests.conformance.against.repositories import ROOT
 
 FILE = "impl/raft/core.py"
 ERRORS = """
 class RaftError(Exception): ...
 class UsageError(RaftError): ...
+class MessageError(RaftError): ...
 class ProposalRefused(RaftError): ...
 class NotLeader(ProposalRefused): ...
 """
@@ -195,21 +197,21 @@ def test_a_rare_way_past_an_error_counts():
 
 
 def test_the_proof_reaches_a_line_that_no_run_does():
-    new = function("if x > 99:\n    return 0\nreturn x")
+    new = function("if x < 0:\n    return 0\nreturn x")
     assert counted(IDENTITY, new, [1], proved=[2, 3, 4]) == []
-    assert counted(IDENTITY, new, [1], proved=[2, 4]) == [("x > 99", True), ("return 0", None)]
+    assert counted(IDENTITY, new, [1], proved=[2, 4]) == [("x < 0", True), ("return 0", None)]
 
 
 def test_the_proof_reaches_a_branch_only_if_a_line_shows_it():
-    assert counted(IDENTITY, function("return x > 99 or x"), [1], proved=[2]) == [("x > 99", True)]
-    assert counted(IDENTITY, function("if x > 99: x = 0\nreturn x"), [1], proved=[2, 3]) == [
-        ("x > 99", True),
+    assert counted(IDENTITY, function("return x < 0 or x"), [1], proved=[2]) == [("x < 0", True)]
+    assert counted(IDENTITY, function("if x < 0: x = 0\nreturn x"), [1], proved=[2, 3]) == [
+        ("x < 0", True),
         ("x = 0", None),
     ]
-    both = function("if x and x > 99:\n    return 0\nreturn x")
+    both = function("if x and x < 0:\n    return 0\nreturn x")
     assert counted(IDENTITY, both, [0, 1], proved=[2, 3, 4]) == []
     either = both.replace("x and", "not x or")
-    assert counted(IDENTITY, either, [0, 1], proved=[2, 3, 4]) == [("x > 99", True)]
+    assert counted(IDENTITY, either, [0, 1], proved=[2, 3, 4]) == [("x < 0", True)]
 
 
 def test_a_removed_guard_counts_if_no_run_needed_it():
@@ -244,3 +246,159 @@ def test_an_implementation_has_its_host_and_what_it_imports():
     files = Version(read_working_tree(ROOT), "impl.multi_paxos", "a test").trees.keys()
     assert {"impl/paxos/ballot.py", "impl/host/host.py", "impl/multi_paxos/node.py"} <= files
     assert not {"impl/host/raft_host.py", "impl/raft/core.py"} & files
+
+
+# --- Thresholds
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "body",
+    [
+        "return min(x, 40)",
+        "return min([x, 40])",
+        "return max(0, x - 40)",
+        "return ([0] * x)[:40]",
+        "return ([0] * x)[-40:]",
+        "del ([0] * x)[:-40]",
+        "return x % 40",
+        "return x // 40",
+        "return divmod(x, 40)",
+        "return x >> 5",
+        "return x & 31",
+        "return [*range(0, x, 40)]",
+        "return 0 < x < 40",
+        "far = x > 4e1\nreturn x == 0 or far",
+        "match x:\n    case int() if x < 40:\n        return x",
+    ],
+)
+def test_a_threshold_without_an_if_must_be_crossed(body):
+    assert len(counted(IDENTITY, function(body), [0, 1, 2])) == 1
+    assert counted(IDENTITY, function(body), [0, 1, 2, 50]) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("body", ["deque(maxlen={})", "islice([], {})", "range({})", "x %= {}"])
+def test_a_size_whose_effect_no_probe_sees_must_have_been_small(body):
+    new = f"from collections import deque\nfrom itertools import islice\n{function(body)}"
+    assert counted(IDENTITY, new.format(40), [1]) == [("40", True)]
+    assert counted(IDENTITY, new.format(3), [1]) == []
+
+
+@pytest.mark.parametrize(
+    "new",
+    [
+        "BITS = 5\nMOST = 1 << BITS\ndef f(x): return min(x, MOST)",
+        "class Config:\n most: int = 40\ndef f(x): return min(x, Config().most)",
+        "def f(x, most=40): return min(x, most)",
+        "def g(x, most): return min(x, most)\ndef f(x): return g(x, 40)",
+        "def g(): return 40\ndef f(x):\n most = g()\n return min(x, most)",
+    ],
+    ids=["computed", "an option", "a default", "an argument", "a result"],
+)
+def test_a_threshold_is_followed_to_its_use(new):
+    assert [gap.is_bound for gap in gaps(IDENTITY, new, [1])] == [True]
+
+
+def test_a_bound_need_not_take_effect_if_it_has_no_threshold_or_has_only_moved():
+    assert counted(IDENTITY, function("return max(x - 1, 0)"), [5]) == []
+    old = function("return min(x, 40) + 1")
+    assert counted(old, function("y = min(x, 40)\nreturn y + 1"), [5]) == []
+    assert counted(old, function("return x + 1"), [5]) == [("40", True)]
+
+
+def test_a_new_value_of_a_constant_changes_its_uses():
+    old = "LAST = 1 << 63\n" + function("if x >= LAST:\n    return 0\nreturn x")
+    assert counted(old, old.replace("63", "32"), [1]) == [("x >= LAST", True)]
+
+
+def test_the_proof_answers_for_an_old_threshold_but_not_for_a_new_one():
+    old = function("if x >= 99:\n    return 1\nreturn x")
+    new = function("if x > 99:\n    return 0\nreturn x")
+    assert counted(old, new, [1], proved=[2, 3, 4]) == []
+    assert counted(IDENTITY, new, [1], proved=[2, 3, 4]) == [("x > 99", True)]
+
+
+def test_a_message_beyond_a_new_threshold_may_be_valid():
+    new = function("if x > 99:\n    raise MessageError\nreturn x")
+    assert counted(IDENTITY, new, [1]) == [("x > 99", True)]
+    assert counted(new, new.replace("x > 99", "99 < x"), [1]) == []
+
+
+def test_only_the_proof_shows_that_a_new_threshold_is_never_crossed():
+    new = function("assert x < 99\nreturn x")
+    assert counted(IDENTITY, new, [1]) == [("assert x < 99", False)]
+    assert counted(IDENTITY, new, [1], proved=[2, 3]) == []
+
+
+def test_a_function_keeps_its_probes_while_a_literal_in_it_is_small():
+    changes = Changes(version(IDENTITY), version(function("return min(x, 500)")), ())
+    probes = Probes(changes.new, changes.added)
+    module = Copy(changes.new.files).module("impl.raft.core")
+    probes.prepare(FILE, module)
+    with limits_restored():
+        set_limit(module.__package__, "500", 2)
+        probes.insert()
+        assert module.f(9) == 2
+    probes.remove()
+    assert module.f(9) == 9
+    assert all(map(probes.has_reached, changes.added))
+
+
+# --- Rare cases that a refactor keeps
+
+GUARDED = function("known = x is not None\nif not known or x < 0:\n    return\nstr(x)")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "if x is None:\n    return\nif x < 0:\n    return\nstr(x)",
+        "if x is not None and x >= 0:\n    str(x)",
+        "if x is not None:\n    if x >= 0:\n        str(x)",
+    ],
+    ids=["split", "inverted", "nested"],
+)
+def test_a_guard_that_does_the_same_as_before_need_not_fire(body):
+    assert counted(GUARDED, function(body), [1]) == []
+    assert counted(function(body), GUARDED, [1]) == []
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "if x is None:\n    return\nstr(x)\nif x < 0:\n    return",
+        "if x is None:\n    return\nif x < 0:\n    return 0\nstr(x)",
+        "if x is None:\n    return\nif x <= 0:\n    return\nstr(x)",
+        "if x is None and x < 0:\n    return\nstr(x)",
+        "if x is None:\n    return\nstr(x)",
+    ],
+    ids=["too late", "another result", "another condition", "and for or", "half of it"],
+)
+def test_a_guard_that_does_something_else_must_fire(body):
+    assert counted(GUARDED, function(body), [1]) != []
+
+
+def test_a_returned_condition_may_become_guards():
+    old = function("return bool(x < 0 or x == 1)")
+    assert counted(old, function("if x < 0:\n    return True\nreturn x == 1"), [0, 1]) == []
+
+
+def test_a_guard_that_is_lost_when_its_function_is_inlined_counts():
+    old = "def g(x):\n if x < 0:\n  return 0\n return x\ndef f(x): return g(x)"
+    assert counted(old, IDENTITY, [1]) == [("x < 0", True), ("return 0", None)]
+
+
+def test_an_exhaustive_choice_has_no_further_branch():
+    enum = "from enum import Enum\nclass Flow(Enum):\n    A = 0\n    B = 1\n"
+    new = function("if Flow(x) is Flow.A:\n    return 0\nelif Flow(x) is Flow.B:\n    return 1")
+    assert counted(IDENTITY, enum + new, [0, 1]) == []
+    assert counted(IDENTITY, f"{enum}    C = 2\n{new}", [0, 1]) == [("Flow(x) is Flow.B", False)]
+    new = function("match x:\n    case 0:\n        return 0\n    case _:\n        assert_never(x)")
+    assert counted(IDENTITY, new, [0]) == []
+
+
+def test_a_message_of_a_stranger_is_invalid_input():
+    new = function("sender = x\nif sender not in (1, 2):\n    f.ignored += 1\n    return\nreturn x")
+    assert counted(IDENTITY, new, [1]) == []
+    assert counted(IDENTITY, new.replace("(1, 2)", "(1, 2) or x < 0"), [1]) != []
