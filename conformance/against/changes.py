@@ -112,7 +112,7 @@ class Changes:
 
     def _match_inlined(self) -> dict[Function, Function]:
         gone = [function for function in self.old.functions if function not in self.successors]
-        found = {}
+        found: dict[Function, Function] = {}
         for caller, successor in self.successors.items() if gone else ():
             names = set() if caller.runs_at_import else names_in([caller.node])
             found |= {f: successor for f in gone if f.name.rpartition(".")[2] in names}
