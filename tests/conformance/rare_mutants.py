@@ -190,6 +190,11 @@ def _forwards_in_parts(propose_batch, node, commands):
     return propose_batch(node, commands)
 
 
+def _takes_what_fits(handle, node, m):
+    for command in m.commands:
+        handle(node, replace(m, commands=[command]))
+
+
 def _changes_fixed_members(change_members, node, voters, learners):
     if node.role is Role.LEADER and not node.config.dynamic_members:
         membership._append(node, Members(node.config.voters))
@@ -240,6 +245,7 @@ OPTIONS = {
             _applies_all_at_once,
         ),
         Replacement("a forwarded batch is split", "core.Raft.propose_batch", _forwards_in_parts),
+        Replacement("a leader takes what fits", "core.Raft._handle_proposal", _takes_what_fits),
     ],
     "max_inflight": [
         Replacement(

@@ -21,7 +21,7 @@ RULES = {
     "heartbeat_ticks": [flow.HEARTBEATS] * 2,
     "pre_vote": [options.PRE_VOTE, "only if a quorum would vote for it"],
     "check_quorum": [timers.CHECK_QUORUM, options.STICKS],
-    "max_batch_bytes": [flow.BATCHES, options.WHOLE],
+    "max_batch_bytes": [flow.BATCHES, options.WHOLE, options.WHOLE],
     "max_inflight": [flow.WINDOW],
     "max_uncommitted_bytes": [options.UNCOMMITTED] * 3,
     "forward_proposals": [options.FORWARDS] * 2,

@@ -72,8 +72,10 @@ class Options:
             if not leads or target == request.host or target not in members.voters:
                 raise WrongEvent(f"{self._name} accepts to hand over to n{target}", ONLY_LEADERS)
 
-    def takes_commands(self, appended: Entries, before: View) -> None:
+    def takes_commands(self, request: events.Event, appended: Entries, before: View) -> None:
         """A leader has appended commands, of its own clients or of a follower's."""
+        if len(appended.commands) < len(_commands_of(request)):
+            raise WrongEvent(f"{self._name} takes only a part of a batch", WHOLE)
         limit = self._config.max_uncommitted_bytes
         if limit >= _UNREACHED:
             return
@@ -156,4 +158,6 @@ class Options:
 def _commands_of(request: events.Event) -> list[bytes]:
     if type(request) is events.Propose:
         return [request.command]
+    if type(request) is events.Deliver and type(request.message) is Proposal:
+        return request.message.commands
     return request.commands if type(request) is events.ProposeBatch else []

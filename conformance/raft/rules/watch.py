@@ -114,7 +114,7 @@ class Watch:
         elif type(event) is events.Read and event.now is not None and before.role is Role.LEADER:
             self.options.reads_by_lease(event.context, self._lease.left(event.now, before))
         if appended is not None and (type(event) in _PROPOSALS or type(m) is Proposal):
-            self.options.takes_commands(appended, before)
+            self.options.takes_commands(event, appended, before)
 
     def _follow_flow(self, event: events.Event, before: View, m: Message | None) -> None:
         if before.role is not Role.LEADER:
