@@ -33,6 +33,8 @@ class RaftCluster(cluster.ScriptedCluster):
     protocol = "raft"
     checker_class = Checker
     refusals = (ProposalRefused,)
+    simulated: ClassVar[type[simulation.SimulatedCluster]] = simulation.SimulatedCluster
+    """It makes the hosts, and gives them their ids."""
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
     weights: ClassVar[Mapping[str, float]] = {
         **cluster.ScriptedCluster.weights,
@@ -60,9 +62,7 @@ class RaftCluster(cluster.ScriptedCluster):
         if "spares" in config:
             config["dynamic_members"] = True
         spares = min(config.pop("spares", 0), nodes - 1)  # a shortened run may have fewer nodes
-        simulated = simulation.SimulatedCluster(
-            self.protocol, nodes - spares, config, spares=spares
-        )
+        simulated = self.simulated(self.protocol, nodes - spares, config, spares=spares)
         return simulated.hosts(seed, CommandLog, tracer)
 
     def _handle(self, event: events.Event) -> None:

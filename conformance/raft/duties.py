@@ -8,7 +8,6 @@ from __future__ import annotations
 from unittest.mock import patch
 
 from conformance.judging.progress import Stuck, World, leadership
-from conformance.making.cluster import hurried
 from conformance.making.duties import DUTIES as OF_LOGS
 from conformance.making.duties import LONG, commands_in, demand, demand_backpressure, settled
 from conformance.making.runs import with_settings
@@ -267,8 +266,10 @@ def values_of_a_replica(c: RaftCluster) -> None:
     All other runs count their members from 1, and give each command a number of its own.
     """
     ids = (70, 2**63 - 1, 9, 300)
-    with patch.object(SimulatedCluster, "ids", ids), hurried():
-        other = type(c)(len(ids), spares=1)
+    with_ids = type("WithIds", (SimulatedCluster,), {"ids": ids})
+    # It has no checker, because that needs the ids 1, 2 and so on.
+    make = type("Unchecked", (type(c),), {"simulated": with_ids, "hurried": True})
+    other: RaftCluster = make(len(ids), spares=1)
     leader = elect_among(other, ids)
     other.change_members(leader, ids[:-1], ids[-1:])
     pass_time(other, ids, 6)

@@ -14,6 +14,7 @@ from conformance.raft import RaftCluster, offers
 from conformance.raft.rules import answers, flow, leases, options, timers
 from conformance.raft.scenarios import RUNS
 from impl.raft import Config, StorageError
+from tests.conformance.planting import Replacement
 from tests.conformance.rare_mutants import INTERRUPTED_CHANGES, OPTIONS, RARE_CALLS, REPLACED_WRITES
 
 RULES = {
@@ -115,6 +116,38 @@ def test_the_plain_command_finds_it_without_a_scripted_run(mutant):
         campaign.go(range(SEEDS))
     assert campaign.verdict == "diverges"
     assert len(campaign.failure.play.moves) < 100
+
+
+def keeping_answers(part):
+    def confirm(confirm_reads, node):
+        confirm_reads(node)
+        node.read_states = node.read_states[part]
+
+    return Replacement("some answers", "reads.confirm_reads", confirm)
+
+
+def read_in_bursts():
+    c = RaftCluster(3)
+    c.elect(1)
+    for _ in range(2):
+        for _ in range(3):
+            c.read(1)
+        c.calm(4)
+    return c.hosts[1].answered
+
+
+@pytest.mark.parametrize("part", [slice(2), slice(1, None)], ids=["the last", "the first"])
+def test_a_leader_must_not_forget_a_read(part):
+    with keeping_answers(part).in_place(), pytest.raises(RefinementViolation) as refused:
+        read_in_bursts()
+    assert refused.value.reason.rule == answers.NO_LOST_READ
+
+
+def test_a_leader_may_answer_reads_in_any_order():
+    with keeping_answers(slice(None, None, -1)).in_place():
+        answered = read_in_bursts()
+    assert len(answered) == 6
+    assert answered != sorted(answered)
 
 
 def test_each_option_has_a_planted_mistake():

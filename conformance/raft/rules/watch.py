@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from math import inf
 
 from conformance.raft.mapping import View
-from conformance.raft.rules.answers import Answers
+from conformance.raft.rules.answers import Answers, OwnReads
 from conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
 from conformance.raft.rules.flow import Flow, check_sizes
 from conformance.raft.rules.leases import Lease
@@ -57,6 +57,7 @@ class Watch:
         self.options = Options(host, node)
         self.flow = Flow(host.config, 0)
         self._answers = Answers(host.id)
+        self._own_reads = OwnReads(host.id)
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
@@ -88,6 +89,7 @@ class Watch:
             self._follow_acknowledgements(before, message)
             self._follow_flow(event, before, message)
             self._follow_reads(event)
+            self._follow_own_reads(event, before)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
         last, self._belief = self._belief, rules.beliefs.read(n, self._node)
@@ -99,6 +101,7 @@ class Watch:
         self.options.hands_out(ready)
         check_sizes(self._config, ready)
         if self._view.role is Role.LEADER:
+            self._own_reads.hands_out(ready)
             self.flow.hands_out(ready)
             self.flow.check_heartbeats(self._change.members.nodes)
 
@@ -144,6 +147,14 @@ class Watch:
             self._acknowledgements = Acknowledgements(before.last_index)
         if type(m) is AppendReply and m.success and m.term == self._view.current_term:
             self._acknowledgements.note(m.sender, m.match_index)
+
+    def _follow_own_reads(self, event: events.Event, before: View) -> None:
+        if before.role is not Role.LEADER:
+            self._own_reads = OwnReads(event.host)
+        elif type(event) is events.Read and not self._config.lease_ticks:
+            self._own_reads.accepts(event.context)
+        elif type(event) is events.FinishWrite and not self._host.has_work():
+            self._own_reads.rests()
 
     def _follow_reads(self, event: events.Event) -> None:
         reads, view = self._rules.reads, self._view
