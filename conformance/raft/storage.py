@@ -18,6 +18,7 @@ pytest then runs all checks:
 - After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a
   torn end, too.
 - Commands and snapshots are any bytes. A write may replace entries of a later term than its own.
+- An index may need more than 32 bits.
 - No write changes what `entries` has returned before.
 - A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken
   for torn.

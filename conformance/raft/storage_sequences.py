@@ -25,6 +25,8 @@ _START: Write = "set_hard_state", (HardState(1000),)
 _MOST_STEPS = 60
 _SIZES = (0, 1, 4, 40, 5000)
 """Of commands and snapshots, in bytes. A new leader's first command is empty."""
+_FAR = 1 << 40
+"""An old cluster has indexes that need more than 32 bits."""
 _AWKWARD = b"\xff\n\0"
 """Commands and snapshots are not text. These bytes are often taken for an end, or for padding."""
 
@@ -52,6 +54,8 @@ class Step:
     then: Then = Then.GO_ON
     is_early: bool = False
     """Whether it goes on with the term before its place. So it may replace a later term."""
+    ahead: int = 2
+    """By how many entries a snapshot after the log's end is ahead of that end."""
 
     def write(self, now: Storage, number: int) -> Write:
         """The write for a storage, as the step with this number. Each number has two new terms."""
@@ -67,7 +71,7 @@ class Step:
             commands = [self._data(number + n) for n in range(self.count)]
             return "append", (Entries(index, terms, commands),)
         if self.method == "restore":
-            end = index if index <= last else last + 2
+            end = index if index <= last else last + self.ahead
             return "restore", (Snapshot(end, term, self._data(number)),)
         if self.method == "compact" and first <= last:
             return "compact", (min(index, last), self._data(number))
@@ -120,6 +124,8 @@ def try_short_ones(open_storage: Open, folder: Path, depth: int) -> None:
         play(open_storage, folder, [*steps[:-1], replace(steps[-1], then=Then.CLOSE)])
         *first, last = [replace(step, then=Then.GATHER, is_early=True) for step in steps]
         play(open_storage, folder, [*first, replace(last, then=Then.KILL)])
+    far = Step("restore", -1, ahead=_FAR), *ALPHABET
+    play(open_storage, folder, [replace(step, then=Then.KILL) for step in far])
 
 
 def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
@@ -137,6 +143,7 @@ def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
         size=st.sampled_from(_SIZES),
         then=st.sampled_from([Then.GO_ON, *Then]),
         is_early=st.booleans(),
+        ahead=st.sampled_from([2, 1, _FAR]),
     )
 
     @hypothesis.settings(
@@ -151,6 +158,9 @@ def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
     def holds_what_was_written(parts: list[list[Step]]) -> None:
         *first, last = [step for part in parts for step in part][:_MOST_STEPS]
         play(open_storage, folder, [*first, replace(last, then=Then.KILL)])
+
+    far = Step("restore", -1, ahead=_FAR), *ALPHABET
+    play(open_storage, folder, [replace(step, then=Then.KILL) for step in far])
 
     holds_what_was_written()
 

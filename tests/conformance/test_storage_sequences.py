@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections import Counter
+from dataclasses import replace
 from unittest import SkipTest
 
 import pytest
@@ -182,6 +183,17 @@ def test_a_shortest_sequence_is_shown(storage, writes):
         contract(storage).test_every_short_sequence_of_writes()
     _, _, *steps = failed.value.__notes__[0].splitlines()
     assert [step.strip().partition("(")[0] for step in steps if "(" in step] == writes.split()
+
+
+class HasIndexesOf32Bits(FileStorage):
+    def restore(self, snapshot):
+        super().restore(replace(snapshot, last_index=snapshot.last_index % 2**32))
+
+
+def test_an_index_may_be_large():
+    contract(FileStorage, depth=1).test_every_short_sequence_of_writes()
+    with pytest.raises(AssertionError, match="but must hold"):
+        contract(HasIndexesOf32Bits, depth=1).test_every_short_sequence_of_writes()
 
 
 class FailsAtTheSeventhAppend(FileStorage):
