@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
+from itertools import product
 from typing import TypeVar
 
 from conformance.against.loading import Copy
@@ -13,7 +14,7 @@ from conformance.against.renames import Renames
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Play
-from conformance.making.limits import limits_of, set_limit
+from conformance.making.limits import numbers_of_limits, set_limit
 from conformance.making.quorums import Weighted
 from impl.host import events
 from impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
@@ -53,6 +54,20 @@ class OldCode:
         """The old class for each kind of event."""
         self._simulated = copy.module("impl.simulation.cluster").Cluster
         self._quorums = copy.module("impl.paxos.quorums")
+        self.limits = self._match_limits(package)
+        """For each name of a new limit: that of the old one, if both can be made small alike."""
+
+    def _match_limits(self, package: str) -> dict[str, str]:
+        olds, news = numbers_of_limits(self.package.__name__), numbers_of_limits(package)
+        shared = {name for old in olds for name in old.constants}
+        shared &= {self.old_name(name) for new in news for name in new.constants}
+        found: dict[str, str] = {}
+        for new, old in product(news, olds):
+            # Equal numbers become small together, so the same constants must be equal in both.
+            names = shared.intersection(map(self.old_name, new.constants))
+            if names == shared.intersection(old.constants) and (names or new.value == old.value):
+                found |= dict.fromkeys([*new.constants, str(new.value)], old.name)
+        return found
 
     def rebuilt(self, value: object) -> object:
         """A value with the old classes in place of the new ones."""
@@ -115,9 +130,8 @@ class Twins:
 
     def limit(self, name: str, value: int) -> None:
         """Make a limit of the old code as small as that of the new code."""
-        package, old_name = self._old.package.__name__, self._old.old_name(name)
-        if old_name in limits_of(package):
-            set_limit(package, old_name, value)
+        if old_name := self._old.limits.get(name):
+            set_limit(self._old.package.__name__, old_name, value)
         else:
             self._new_limit = name
 

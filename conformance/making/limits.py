@@ -44,7 +44,12 @@ _in_the_code: list[_Setting] = []
 
 def limits_of(package: str) -> list[str]:
     """The names of the limits in a package. A limit without a name is called by its digits."""
-    return [number.name for number in _numbers(package) if number.is_limit]
+    return [number.name for number in numbers_of_limits(package)]
+
+
+def numbers_of_limits(package: str) -> list[LargeNumber]:
+    """The same limits, each with its value and all of its names."""
+    return [number for number in _numbers(package) if number.is_limit]
 
 
 def fixed_numbers(package: str) -> list[str]:

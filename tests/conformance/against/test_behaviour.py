@@ -14,7 +14,7 @@ from conformance.against.revision import read_working_tree
 from conformance.against.statements import Version
 from conformance.against.twins import OldCode
 from conformance.campaign import IMPLEMENTATIONS
-from conformance.making.limits import limits_restored
+from conformance.making.limits import limits_of, limits_restored
 from conformance.making.quorums import Weighted
 from impl.paxos import Accept, Accepted, Ballot
 from impl.raft import Entries
@@ -150,6 +150,22 @@ def test_a_limit_that_only_the_new_code_has_is_not_blamed_on_the_change():
     elected(runs).call([("limit", "MAX_BATCH_ENTRIES", 1), ("propose_batch", 1), ("calm", 4)])
     assert behaviour.differing == 0
     assert [*behaviour.obstacles] == ["the old code lacks the limit MAX_BATCH_ENTRIES"]
+
+
+@limits_restored()
+def test_a_limit_that_has_got_a_name_is_the_same_limit():
+    edits = ("MAX_BATCH_ENTRIES = 4096", "pass"), ("MAX_BATCH_ENTRIES", "4096")
+    behaviour, runs = compared("raft", *edits)
+    elected(runs).call([("limit", "MAX_BATCH_ENTRIES", 1), ("propose_batch", 1), ("calm", 4)])
+    assert_same(behaviour)
+
+
+def test_limits_that_were_equal_before_make_no_difference():
+    behaviour, runs = compared("raft", ("MAX_BATCH_ENTRIES = 4096", "MAX_BATCH_ENTRIES = 1024"))
+    for name in limits_of("impl.raft"):
+        with limits_restored():
+            elected(runs).call([("limit", name, 1), ("propose_batch", 1), ("calm", 4)])
+    assert behaviour.differing == 0
 
 
 def test_a_setting_that_the_old_code_lacks_is_an_obstacle():
