@@ -28,6 +28,9 @@ CHANGED_CLASSES = {
     "model_check.linearizability:Result": {""},
     "impl.latency:Figure": {""},
     "impl.latency:Study": {""},
+    # An alias of `typing`, which nobody can call. Its signature depends on the version of Python.
+    "ionian:Option": {""},
+    "spec.language:Option": {""},
     # A base class became a union.
     "impl.simulation.latency:Latency": {"", "draw"},
 }

@@ -211,7 +211,7 @@ def test_what_a_start_cannot_show(tmp_path: Path) -> None:
         ("plain words", HEADER_TO_COPY),
         (lines(HEADER) + '{"event":"start","no\n', f"2: {NO_OBJECT}"),
         (lines(HEADER) + '{"note":' + "[" * 100_000, f"2: {NO_OBJECT}"),
-        (lines(HEADER) + '{"note":' * 50_000, f"2: {NO_OBJECT}"),
+        (lines(HEADER) + '{"":' * 200_000, f"2: {NO_OBJECT}"),
         (lines(HEADER) + f'{{"event":"step","term":{"9" * 10_000}}}', f"2: {NO_OBJECT}"),
         (lines(HEADER) + "[1]", " no events found, only a header and 1 other line, from line 2"),
         (
