@@ -121,7 +121,7 @@ def test_the_plain_command_finds_it_without_a_scripted_run(mutant):
 def keeping_answers(part):
     def confirm(confirm_reads, node):
         confirm_reads(node)
-        node.read_states = node.read_states[part]
+        node.read_states = sorted(node.read_states, key=lambda answer: answer.context)[part]
 
     return Replacement("some answers", "reads.confirm_reads", confirm)
 
