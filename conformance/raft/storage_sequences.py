@@ -154,13 +154,12 @@ def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
         suppress_health_check=list(hypothesis.HealthCheck),
     )
     # Hypothesis prefers short lists. A list of lists is long, and can still shrink to one step.
-    @hypothesis.given(st.lists(st.lists(steps, min_size=1), min_size=1))
-    def holds_what_was_written(parts: list[list[Step]]) -> None:
+    @hypothesis.given(st.lists(st.lists(steps, min_size=1), min_size=1), st.booleans())
+    def holds_what_was_written(parts: list[list[Step]], stays_open: bool) -> None:
         *first, last = [step for part in parts for step in part][:_MOST_STEPS]
+        if stays_open:  # by chance alone, a storage would rarely live for ten writes
+            first = [s if s.then is Then.GATHER else replace(s, then=Then.GO_ON) for s in first]
         play(open_storage, folder, [*first, replace(last, then=Then.KILL)])
-
-    far = Step("restore", -1, ahead=_FAR), *ALPHABET
-    play(open_storage, folder, [replace(step, then=Then.KILL) for step in far])
 
     holds_what_was_written()
 
