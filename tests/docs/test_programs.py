@@ -20,12 +20,12 @@ PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
 QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
+ROWS = ("core", "multi_paxos", "refinement")
+IN_TURNS = "-m benchmarks.in_turns {} --rows {}"
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
-    "-m benchmarks.in_turns CHECKOUT --rows multi_paxos": (
-        "-m benchmarks.in_turns . --rows multi_paxos --quick"
-    ),
+    **{IN_TURNS.format("CHECKOUT", row): IN_TURNS.format(". --quick", row) for row in ROWS},
     "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
     "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",
