@@ -5,6 +5,7 @@ If this fails, add an alias: never edit a record.
 
 import json
 import pkgutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -28,12 +29,12 @@ CHANGED_CLASSES = {
     "model_check.linearizability:Result": {""},
     "impl.latency:Figure": {""},
     "impl.latency:Study": {""},
-    # An alias of `typing`, which nobody can call. Its signature depends on the version of Python.
-    "ionian:Option": {""},
-    "spec.language:Option": {""},
     # A base class became a union.
     "impl.simulation.latency:Latency": {"", "draw"},
 }
+if sys.version_info >= (3, 14):
+    # An alias of `typing`, which nobody could call. Python no longer gives it a signature.
+    CHANGED_CLASSES |= {"ionian:Option": {""}, "spec.language:Option": {""}}
 ROUTES = ("/", "/open", "/file/{digest}", "/file/{digest}/run.{kind}", "/Raft/play")
 PAGES = ("", "/change", "/search", "/graph", "/run.{kind}")
 

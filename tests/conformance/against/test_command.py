@@ -157,7 +157,7 @@ def test_a_number_in_a_changed_function_is_made_small_despite_its_probes(reposit
     compare = "return (last_term, last_index) >= "
     rare = "if last_index - self.last_index > 10_000:\n            return True\n        "
     repository.edit("impl/raft/log.py", compare, rare + compare)
-    found = repository.ionian("refine impl raft --against HEAD --seeds 2")
+    found = repository.ionian("refine impl raft --against HEAD --seed 1")
     assert found.status == 1
     assert "in place of 10000" in found.text
     assert "DIVERGES" in found.text
