@@ -18,6 +18,7 @@ from conformance.against.conditions import (
     Cases,
     comparisons_of,
     is_last_member,
+    mirrored,
     operands_of,
     positive,
     tests_of,
@@ -63,7 +64,8 @@ class _Edit:
         return Cases(self.function, self.renamed)
 
     def spellings(self, condition: ast.expr) -> set[str]:
-        return {self.renamed(positive(c)) for c in (condition, self.cases.spelled_out(condition))}
+        forms = condition, self.cases.spelled_out(condition)
+        return {self.renamed(positive(form)) for form in (*forms, *map(mirrored, forms))}
 
 
 class Changes:

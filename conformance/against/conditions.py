@@ -23,6 +23,14 @@ _OPPOSITES: dict[type[ast.cmpop], ast.cmpop] = {
     ast.GtE: ast.Lt(),
     ast.LtE: ast.Gt(),
 }
+_MIRRORED: dict[type[ast.cmpop], ast.cmpop] = {
+    ast.Eq: ast.Eq(),
+    ast.NotEq: ast.NotEq(),
+    ast.Lt: ast.Gt(),
+    ast.LtE: ast.GtE(),
+    ast.Gt: ast.Lt(),
+    ast.GtE: ast.LtE(),
+}
 _ENDS = (ast.Return, ast.Raise, ast.Break, ast.Continue)
 _READ = re.compile(r"(?<![\w.'\"])\w+\b(?!=| :=)")
 
@@ -62,6 +70,20 @@ def positive(condition: ast.expr) -> str:
         operator = _OPPOSITES.get(type(condition.ops[0]), condition.ops[0])
         condition = ast.Compare(condition.left, [operator], condition.comparators)
     return ast.unparse(condition)
+
+
+def mirrored(part: ast.expr) -> ast.expr:
+    """An equal condition or bound, with its two operands swapped if they can be."""
+    match part:
+        case ast.UnaryOp(op=ast.Not(), operand=operand):
+            return ast.UnaryOp(part.op, mirrored(operand))
+        case ast.Compare(left=left, ops=[link], comparators=[right]) if type(link) in _MIRRORED:
+            return ast.Compare(right, [_MIRRORED[type(link)]], [left])
+        case ast.Call(func=ast.Name(id="min" | "max"), args=[left, right], keywords=[]):
+            return ast.Call(part.func, [right, left], [])
+        case ast.BinOp(left=left, op=ast.BitAnd(), right=right):
+            return ast.BinOp(right, part.op, left)
+    return part
 
 
 def is_last_member(condition: ast.expr, statement: Statement, version: Version) -> bool:

@@ -307,6 +307,23 @@ def test_a_bound_need_not_take_effect_if_it_has_no_threshold_or_has_only_moved()
     assert counted(old, function("return x + 1"), [5]) == [("40", True)]
 
 
+@pytest.mark.parametrize(
+    ("old", "swapped", "other"),
+    [
+        ("min(x, 40)", "min(40, x)", "min(40, x + 1)"),
+        ("max(0, x - 40)", "max(x - 40, 0)", "max(x - 50, 0)"),
+        ("x & 31", "31 & x", "15 & x"),
+        ("x > 40", "40 < x", "40 > x"),
+        ("x <= 40", "40 >= x", "40 > x"),
+        ("x == 40", "40 == x", "40 <= x"),
+    ],
+)
+def test_operands_may_change_places(old, swapped, other):
+    old, swapped, other = (function(f"return {value}") for value in (old, swapped, other))
+    assert counted(old, swapped, [5]) == []
+    assert counted(old, other, [5]) != []
+
+
 def test_a_new_value_of_a_constant_changes_its_uses():
     old = "LAST = 1 << 63\n" + function("if x >= LAST:\n    return 0\nreturn x")
     assert counted(old, old.replace("63", "32"), [1]) == [("x >= LAST", True)]
