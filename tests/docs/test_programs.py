@@ -20,7 +20,7 @@ PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
 QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
-ROWS = ("core", "multi_paxos", "refinement")
+ROWS = ("core", "multi_paxos", "refinement", "against")
 IN_TURNS = "-m benchmarks.in_turns {} --rows {}"
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
