@@ -36,8 +36,8 @@ The caller's duties:
    votes. `commit_index` need not be synced: a node that loses it learns it again from the others.
 3. **`messages` may leave at once**, in parallel with the write. A leader's own promise and votes
    count from `advance` on.
-4. **Apply in order, each once**: `committed` goes to the state machine. Empty commands change
-   nothing.
+4. **Apply in order, each once**: `committed` goes to the state machine, after the write. Empty
+   commands change nothing.
 5. **One Ready at a time.** Call `advance` after the write, and before the next `ready`. In between,
    the node takes ticks, messages and proposals. Only one thread at a time may use a node.
 6. **The network may do anything** but change a message: lose, delay, reorder, duplicate. If a

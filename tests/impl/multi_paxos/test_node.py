@@ -257,6 +257,26 @@ def test_duty_1_other_orders_leave_states_that_are_refused(
         node(3, disk, applied)
 
 
+def test_a_storage_that_counts_as_empty_keeps_its_promise() -> None:
+    class Sized(MemoryStorage):
+        def __len__(self):
+            return self.log.last_slot
+
+    disk = Sized()
+    disk.max_bal = SECOND
+    n = node(3, disk)
+    n.step(Accept(FIRST, 1, 3, 1, [b"a"], 0))
+    assert done(n).messages == [Nack(FIRST, 3, 1, SECOND)]
+
+
+def test_duty_2_a_state_machine_may_be_ahead_of_a_commit_index_that_was_not_synced() -> None:
+    n = node(3, stored(FIRST, Run(FIRST, 1, [b"a", b"b", b"c"])), applied=2)
+    n.step(Commit(FIRST, 1, 3, 1))
+    assert done(n).committed is None
+    n.step(Commit(FIRST, 1, 3, 3))
+    assert done(n).committed == (3, [b"c"])
+
+
 def test_duty_2_promises_votes_and_requests_for_promises_wait_for_the_write() -> None:
     n = node(3)
     n.step(Prepare(FIRST, 1, 3, 1))
