@@ -18,7 +18,9 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _FOLDER = click.Path(file_okay=False, path_type=Path)
 _EXTRA = (
     "google",
-    "h2corn",
+    "h11",
+    "hpack",
+    "ngh2",
     "prometheus_client",
     "sortedcontainers",
     "starlette",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import socket
+import ssl
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -22,6 +23,16 @@ class ClientTLS:
     key: Path
     authority: Path | None
 
+    def context(self) -> ssl.SSLContext:
+        """For the server's end of a connection."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(self.certificate, self.key)
+        context.set_alpn_protocols(["h2", "http/1.1"])
+        if self.authority is not None:
+            context.load_verify_locations(self.authority)
+            context.verify_mode = ssl.CERT_REQUIRED
+        return context
+
 
 def bound(url: Url, patience: float) -> socket.socket:
     """A socket that listens at a URL. It drops a client that is dead for `patience` seconds."""
@@ -39,6 +50,8 @@ def bound(url: Url, patience: float) -> socket.socket:
         "TCP_KEEPINTVL": pause,
         "TCP_KEEPCNT": 3,
         "TCP_USER_TIMEOUT": int(1000 * patience),
+        # With megabytes in the system's buffer, a slow reader would look like a stuck one.
+        "TCP_NOTSENT_LOWAT": 256 << 10,
     }
     for name, value in options.items():
         if hasattr(socket, name):  # only Linux has all

@@ -1,38 +1,29 @@
-"""Runs an ASGI application at a URL. To replace h2corn, change only this module."""
+"""Runs an ASGI application at a socket: accepts clients, watches their time, and stops."""
 
 from __future__ import annotations
 
 import asyncio
 import resource
 import socket
-from collections.abc import AsyncIterator, Coroutine, Sequence
-from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
-from dataclasses import replace
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager, suppress
+from time import monotonic
 
-import h2corn
-from h2corn import _lib
 from starlette.types import ASGIApp
 
-from ionian.serve.ports.departures import Departures
+from ionian.serve.ports.http.connection import PREFACE, Connection, Session
+from ionian.serve.ports.http.http1 import Http1
+from ionian.serve.ports.http.http2 import Http2
+from ionian.serve.ports.http.site import Site
 from ionian.serve.ports.listening import ClientTLS
-from ionian.serve.ports.tls import DESCRIPTORS, Front
 from ionian.serve.services.member import Limits
+from ionian.serve.services.racing import Turn
 from ionian.serve.services.urls import Url
 
-_ENDLESS_PATHS = (
-    "/etcdserverpb.Watch/Watch",
-    "/etcdserverpb.Lease/LeaseKeepAlive",
-    "/v3/watch",
-    "/v3beta/watch",
-)
-"""Their clients may be silent, or leave responses unread, for any time."""
 _OWN_DESCRIPTORS = 128
 """Clients must leave so many to the log, the snapshots and the peers."""
-_HEADER_BYTES = 64 << 10
-_WINDOW_BYTES = 4 << 20
-"""What one connection may send before the application has read it."""
-
-_lib.emit_banner = lambda config, tls: None  # noqa: ARG005  # no option turns it off
+_CHECKS = 60
+"""How often each connection is checked within the member's patience."""
 
 
 def connections_per_port(limits: Limits, urls: Sequence[Url]) -> int:
@@ -40,68 +31,95 @@ def connections_per_port(limits: Limits, urls: Sequence[Url]) -> int:
     descriptors, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     if descriptors == resource.RLIM_INFINITY:
         return limits.connections
-    shares = sum(DESCRIPTORS if url.is_secure else 1 for url in urls)
-    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // shares), 1)
+    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // len(urls)), 1)
 
 
 @asynccontextmanager
 async def serving(
     application: ASGIApp, listening: socket.socket, tls: ClientTLS | None, limits: Limits
 ) -> AsyncIterator[None]:
-    """Serve HTTP/1.1 and HTTP/2. At the end, calls get an election timeout to finish."""
-    departures = Departures(application, listening.getsockname()[1])
-    with ExitStack() as opened:
-        async with AsyncExitStack() as running:
-            config = _config(listening, limits)
-            if tls is not None:
-                front = Front(tls, limits, opened)
-                config = _config(front.private, limits)
-                config = replace(config, proxy_protocol="v1", forwarded_allow_ips=("*",))
-                _start(front.run(listening), running)
-            server = h2corn.Server(departures, config)
-            _start(departures.run(), running)
-            _start(server.serve(), running)
-            await server.wait_started()
-            yield
+    """Serve HTTP/1 and HTTP/2. At the end, calls get an election timeout to finish."""
+    port = _Port(Site(application, limits, "https" if tls else "http"), tls)
+    running = [asyncio.create_task(port.accept(listening)), asyncio.create_task(port.check())]
+    try:
+        yield
+    finally:
+        await _cancel(running)
+        listening.close()  # a new client should try another member, and not wait here
+        await port.stop()
 
 
-def _start(work: Coroutine[object, None, None], running: AsyncExitStack) -> None:
-    task = asyncio.create_task(work)
-    running.push_async_callback(asyncio.wait, [task])
-    running.callback(task.cancel)
+def session_for(connection: Connection, first_bytes: bytes) -> Session:
+    """The version that a client speaks, whatever it has said in the handshake of TLS."""
+    return Http2(connection) if first_bytes.startswith(PREFACE) else Http1(connection)
 
 
-def _config(listening: socket.socket, limits: Limits) -> h2corn.Config:
-    patience = limits.patience
-    return h2corn.Config(
-        bind=(f"fd://{listening.fileno()}",),
-        grpc=True,
-        lifespan="off",
-        access_log=False,
-        date_header=False,
-        runtime_threads=1,
-        limit_connections=limits.connections,
-        # At this limit a client would wait in silence. `Room` refuses it earlier, with an error.
-        max_concurrent_streams=2 * limits.calls,
-        limit_request_head_size=_HEADER_BYTES,
-        h2_max_header_list_size=_HEADER_BYTES,
-        h2_max_header_block_size=_HEADER_BYTES,
-        h2_initial_connection_window_size=_WINDOW_BYTES,
-        h2_initial_stream_window_size=_WINDOW_BYTES // 4,  # a stalled stream must not stop others
-        request_policies=(*(_policy(path, 0) for path in _ENDLESS_PATHS), _policy("/*", patience)),
-        timeout_handshake=patience,
-        timeout_request_header=patience,
-        h2_timeout_write=patience,
-        timeout_keep_alive=limits.idle_seconds,
-        timeout_graceful_shutdown=limits.election_timeout,
-    )
+class _Port:
+    def __init__(self, site: Site, tls: ClientTLS | None) -> None:
+        self._site = site
+        self._context = tls.context() if tls else None
+        self._connections: set[Connection] = set()
+
+    async def accept(self, listening: socket.socket) -> None:
+        listening.setblocking(False)
+        room = asyncio.Semaphore(self._site.limits.connections)
+        turn = Turn()
+        while await room.acquire():
+            task = asyncio.create_task(self._serve(await _accept(listening)))
+            self._site.tasks.add(task)
+            task.add_done_callback(self._site.tasks.remove)
+            task.add_done_callback(lambda _: room.release())
+            await turn.share()
+
+    async def _serve(self, accepted: socket.socket) -> None:
+        connection = Connection(self._site, session_for)
+        try:
+            accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            await asyncio.get_running_loop().connect_accepted_socket(
+                lambda: connection,
+                socket.socket(fileno=accepted.detach()),  # the transport closes it from now on
+                ssl=self._context,
+                ssl_handshake_timeout=self._site.limits.patience if self._context else None,
+            )
+        except OSError:
+            accepted.close()
+            return
+        self._connections.add(connection)
+        try:
+            await connection.is_lost.wait()
+        finally:
+            self._connections.remove(connection)
+
+    async def check(self) -> None:
+        while True:
+            await asyncio.sleep(self._site.limits.patience / _CHECKS)
+            turn = Turn()
+            for connection in list(self._connections):
+                connection.check(monotonic())
+                await turn.share()
+
+    async def stop(self) -> None:
+        for connection in self._connections:
+            connection.stop()
+        if self._site.tasks:
+            await asyncio.wait(self._site.tasks, timeout=self._site.limits.election_timeout)
+        for connection in self._connections:
+            connection.abort()
+        await _cancel(list(self._site.tasks))
 
 
-def _policy(path: str, seconds: float) -> h2corn.RequestPolicy:
-    """Zero means no limit. The applications limit sizes themselves, with etcd's errors."""
-    return h2corn.RequestPolicy(
-        path=path,
-        max_request_body_size=0,
-        timeout_request_body_idle=seconds,
-        h2_timeout_response_stall=seconds,
-    )
+async def _accept(listening: socket.socket) -> socket.socket:
+    while True:
+        try:
+            with suppress(BlockingIOError):  # uvloop alone would accept one client in each turn
+                return listening.accept()[0]
+            return (await asyncio.get_running_loop().sock_accept(listening))[0]
+        except OSError:  # the client has left already, or the system has no descriptor
+            await asyncio.sleep(0.1)
+
+
+async def _cancel(tasks: Sequence[asyncio.Task[None]]) -> None:
+    for task in tasks:
+        task.cancel()
+    if tasks:
+        await asyncio.wait(tasks)

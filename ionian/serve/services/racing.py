@@ -18,7 +18,8 @@ async def race(*works: Coroutine[object, None, object]) -> None:
     finally:
         for task in tasks:
             task.cancel()
-        outcomes = await asyncio.gather(*tasks, return_exceptions=True)
+        # A call may be cancelled twice, by its client and its deadline. Its tasks still tidy up.
+        outcomes = await asyncio.shield(asyncio.gather(*tasks, return_exceptions=True))
     for outcome in outcomes:
         if isinstance(outcome, Exception):
             raise outcome

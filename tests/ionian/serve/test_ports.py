@@ -48,7 +48,6 @@ def member(root, tls=(), **limits):
         assert node.process.wait(PATIENCE) == 0
         log = node.log.read_text()
         assert "Traceback" not in log
-        assert "h2corn" not in log
 
 
 @pytest.fixture(scope="module")
@@ -187,18 +186,16 @@ def test_a_cancelled_call_ends(node, ends):
         until(lambda: node.metric(CALLS) == node.metric(WATCHERS) == 0)
 
 
-@pytest.mark.parametrize(("cancelled", "status"), [(200, "0 OK"), (401, None)])
-def test_the_limit_on_cancellations(node, cancelled, status):
-    """The period of the count may end amid the test, but only once."""
+def test_cancellations_have_no_limit(node):
     until(lambda: node.metric(CALLS) == 0)
     with Call(node, "KV/Put") as call:
         until(lambda: node.metric(CALLS) == 1)
-        for _ in range(cancelled):
+        for _ in range(1500):
             stream = call.h2.get_next_available_stream_id()
             call.h2.send_headers(stream, call.headers)
             call.h2.reset_stream(stream)
         call.send(framed(PUT), ends=True)
-        assert call.status() == status
+        assert call.status() == "0 OK"
     until(lambda: node.metric(CALLS) == 0)
 
 
@@ -249,7 +246,7 @@ def test_the_limit_on_connections(node):
 def test_clients_leave_descriptors_to_the_replica(monkeypatch):
     monkeypatch.setattr(port.resource, "getrlimit", lambda _: (1024, 1024))
     urls = [Url.parse("http://127.0.0.1:1"), Url.parse("https://127.0.0.1:2")]
-    assert port.connections_per_port(Limits(), urls) == (1024 - 128) // (1 + 3)
+    assert port.connections_per_port(Limits(), urls) == (1024 - 128) // 2
 
 
 def test_the_limit_on_headers(node):

@@ -143,7 +143,7 @@ def test_etcds_variables_are_read(monkeypatch):
 
 
 def test_without_the_extra_the_command_says_what_to_install():
-    program = "import sys; sys.modules['h2corn'] = None; from ionian.__main__ import main; main()"
+    program = "import sys; sys.modules['ngh2'] = None; from ionian.__main__ import main; main()"
     done = subprocess.run(
         [sys.executable, "-c", program, "serve"],
         capture_output=True,
@@ -154,7 +154,7 @@ def test_without_the_extra_the_command_says_what_to_install():
     )
     assert (done.returncode, done.stderr) == (
         2,
-        f"error: ionian serve needs h2corn: {install_command('serve')}\n",
+        f"error: ionian serve needs ngh2: {install_command('serve')}\n",
     )
 
 

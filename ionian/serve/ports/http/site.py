@@ -1,0 +1,47 @@
+"""What the connections of one port share: the application, its limits and its running calls."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import TypeAlias
+from urllib.parse import unquote
+
+from starlette.types import ASGIApp, Scope
+
+from ionian.serve.services.member import Limits
+
+Header: TypeAlias = tuple[bytes, bytes]
+
+HEADER_BYTES = 64 << 10
+ENDLESS_PATHS = ("/Watch", "/LeaseKeepAlive", "/watch")
+"""By their ends. Their clients may be silent, or leave responses unread, for any time."""
+_ORIGIN = re.compile(rb"^https?://[^/?]*", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class Site:
+    """One port's application."""
+
+    application: ASGIApp
+    limits: Limits
+    scheme: str
+    tasks: set[asyncio.Task[None]] = field(default_factory=set)
+    """They may outlive their connections."""
+
+    def scope(self, version: str, method: bytes, target: bytes, headers: Sequence[Header]) -> Scope:
+        """A request as ASGI describes it. A proxy may send a whole URL as the target."""
+        if not target.startswith(b"/"):
+            target = _ORIGIN.sub(b"", target)
+        path, _, query = target.partition(b"?")
+        return {
+            "type": "http",
+            "scheme": self.scheme,
+            "http_version": version,
+            "method": method.decode("latin-1"),
+            "path": unquote(path.decode("latin-1")),
+            "query_string": query,
+            "headers": headers,
+        }
