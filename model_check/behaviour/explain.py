@@ -21,6 +21,7 @@ from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from spec.language import Protocol, State
 from spec.language.context import activate
 from spec.language.errors import short_path
+from spec.language.live.functions import Definition, name_after_super
 from spec.language.live.reading import reading_of
 from spec.language.values import Undefined, show, sort_key
 
@@ -162,13 +163,39 @@ def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
     None if the method does more than that.
     """
     method = reading_of(cls).methods.get(name)
-    if method is None:
-        return None
+    return None if method is None else _body(cls, method, arguments)
+
+
+def _called(focus: Focus) -> tuple[Focus, str] | None:
+    """The body and the docstring of the spec's method that the focus calls, if it calls one."""
+    match focus.node:
+        case ast.Call(func=ast.Attribute(value=owner, attr=name) as func, args=arguments) if (
+            name_after_super(focus.node) or ast.unparse(owner) in focus.states
+        ):
+            bound = evaluate(func, focus.names)
+        case _:
+            return None
+    cls, code = type(bound.__self__), bound.__func__.__code__
+    method = reading_of(cls).methods.get(name)
+    if method and name_after_super(focus.node):
+        method = next((each for each in method.chain() if each.code is code), None)
+    values = [bound.__self__, *(evaluate(argument, focus.names) for argument in arguments)]
+    body = None if method is None else _body(cls, method, values)
+    return None if body is None else (body, bound.__doc__ or "")
+
+
+def with_super(names: dict[str, Any], owner: type | None, frame: object) -> dict[str, Any]:
+    """The names for a part of a method. Outside the method, Python's own `super()` would fail."""
+    return {**names, "super": lambda *_: super(owner, frame)}
+
+
+def _body(cls: type, method: Definition, arguments: list[Any]) -> Focus | None:
     source, tree = method.source, method.tree
     parameters = [a.arg for a in tree.args.args]
     given = dict(zip(parameters, arguments, strict=True))
     states = tuple(n for n, v in given.items() if isinstance(v, cls))
-    names, bound = {**source.names, **given}, [n for n in parameters if n not in states]
+    names = with_super({**source.names, **given}, method.owner, arguments[0])
+    bound = [n for n in parameters if n not in states]
     defined: dict[str, ast.expr] = {}
     for statement in tree.body:
         match statement:
@@ -227,18 +254,9 @@ def narrow(focus: Focus, value: bool) -> Focus:
                 if bool(evaluate(inside.node, inside.names)) is value:
                     return narrow(inside, value)
             return focus
-        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if (
-            owner in focus.states
-        ):
-            frame = focus.names[owner]
-            body = body_of(
-                type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)]
-            )
-            if body is None:
-                return focus
-            denied = focus.denied or (
-                "" if value else _in_words(body, getattr(type(frame), name).__doc__ or "")
-            )
+        case ast.Call() if called := _called(focus):
+            body, doc = called
+            denied = focus.denied or ("" if value else _in_words(body, doc))
             inner_focus = narrow(replace(body, denied=denied), value)
             return replace(focus, denied=denied) if inner_focus.node is body.node else inner_focus
         case _:
@@ -256,16 +274,8 @@ def condition_of(focus: Focus) -> Focus:
             focus = narrow(
                 _at(focus, rest[0] if len(rest) == 1 else ast.BoolOp(ast.Or(), rest)), False
             )
-    match focus.node:
-        case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=arguments) if (
-            owner in focus.states
-        ):
-            frame = focus.names[owner]
-            body = body_of(
-                type(frame), name, [frame, *(evaluate(a, focus.names) for a in arguments)]
-            )
-            return focus if body is None else replace(body, denied=focus.denied)
-    return focus
+    called = _called(focus)
+    return replace(called[0], denied=focus.denied) if called else focus
 
 
 def _in_words(body: Focus, doc: str) -> str:

@@ -94,8 +94,9 @@ def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:
 
 
 def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
-    """The last method of a chain that runs, and the one above it, if there is one."""
-    last = next((each for each in method.chain() if not calls_super(each)), None)
+    """The first method of a chain that does not only extend an action, and the one above it."""
+    is_step = method.kind in ("action", "init")
+    last = next((each for each in method.chain() if not (is_step and calls_super(each))), None)
     if last is not None and last.above is not None:
         yield last, last.above
 

@@ -24,6 +24,7 @@ from model_check.behaviour.explain import (
     reads,
     shown_place,
     text_of,
+    with_super,
 )
 from spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
 from spec.language.choices import initial_choices
@@ -235,6 +236,8 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     file = frame.f_code.co_filename
     names = {**frame.f_globals, **frame.f_locals}
     states = tuple(n for n, v in frame.f_locals.items() if isinstance(v, type(protocol)))
+    if "__class__" in frame.f_locals and states:
+        names = with_super(names, names["__class__"], names[states[0]])
     call = _expressions(module_tree(file)).get(
         (position.lineno, position.colno, position.end_lineno, position.end_colno)
     )

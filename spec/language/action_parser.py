@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import ast
-from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from spec.language import ir
 from spec.language.captions import read_caption
 from spec.language.environment import Environment
-from spec.language.live.functions import Definition
+from spec.language.live.functions import Definition, name_after_super
+from spec.language.narrowing import after
 from spec.language.operators import map_form
 from spec.language.signatures import annotation_of, check_signature, parameter_type
 from spec.language.source import Source, docstring, without_docstring
@@ -28,7 +28,8 @@ if TYPE_CHECKING:
     from spec.language.parser import Definitions
 
 _EXTENSION = (
-    "after super(), an action may only set history variables and variables of its own class"
+    "set only history variables and variables of this class, "
+    "or declare a variant: `class Name(Base, variant=True)`"
 )
 
 
@@ -43,12 +44,12 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
             f"the action `{tree.name}` returns {ast.unparse(tree.returns)}",
             "an action returns nothing: write `-> None`",
         )
-    env = Environment({arguments[0].arg: False}, in_action=True, writable=True)
+    env = Environment({arguments[0].arg: False}, in_action=True, writable=True, method=method)
     annotated = [(a.arg, annotation_of(source, a)) for a in arguments[1:]]
     types = [parameter_type(source, node) for _, node in annotated]
     names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
     errors = len(definitions.errors)
-    body = _body(definitions, method, env)
+    body = action_body(method, BodyParser(source, definitions, env))
     parameters: list[ir.Binder] = []
     for (_, node), name, (type_, domain) in zip(annotated, names, types, strict=True):
         chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
@@ -129,73 +130,63 @@ def _parameter_names(method: Definition) -> list[str]:
     return [argument.arg for argument in method.tree.args.args]
 
 
-def _body(definitions: Definitions, method: Definition, env: Environment) -> list[ir.Statement]:
-    """An action's statements.
-
-    A call of `super()` stands for the statements of the same action in the base class.
-    """
-    source, tree, above = method.source, method.tree, method.above
+def action_body(method: Definition, parser: BodyParser) -> list[ir.Statement]:
+    """An action's statements. Only a variant may change what the inherited action does."""
+    tree, above, env = method.tree, method.above, parser.env
     statements = without_docstring(tree.body)
-    parameters = [a.arg for a in tree.args.args[1:]]
-    call = f"super().{tree.name}({', '.join(parameters)})"
-    at = next((i for i, s in enumerate(statements) if ast.unparse(s) == call), None)
-    parser = BodyParser(source, definitions, env)
-    if at is None:
+    calls = [_plain_call(method, statement) for statement in statements]
+    call = next(filter(None, calls), None)
+    if call is None:
         if above is not None and above.kind in ("action", "init") and not method.may_replace:
-            source.error(
+            form = f"super().{tree.name}({', '.join(_parameter_names(method)[1:])})"
+            method.source.error(
                 tree,
                 f"`{tree.name}` would replace the method of the base class",
-                f"begin with `{call}`, then set only history variables and variables of this "
+                f"begin with `{form}`, then set only history variables and variables of this "
                 "class; or declare a variant: `class Name(Base, variant=True)`",
             )
         return list(parser.block(tree.body))
-    if above is None:
-        source.error(statements[at], f"no base class has `{tree.name}`", "remove this call")
-    if [a.arg for a in above.tree.args.args[1:]] != parameters:
-        source.error(
-            tree,
-            f"`{tree.name}` has other parameters than in the base class",
-            f"write def {tree.name}({', '.join(a.arg for a in above.tree.args.args)})",
-        )
-    check_signature(above.source, above.tree)
-    inherited = _body(definitions, above, env)
-    # CPython evaluates the locals before all guards. Only the guards that may give a parameter its
-    # values must stay in front.
-    leading = takewhile(lambda s: isinstance(s, ir.Require), inherited)
-    guards = max(
-        (
-            i
-            for i, s in enumerate(leading, start=1)
-            if isinstance(s, ir.Require) and isinstance(s.condition, ir.Member)
-        ),
-        default=0,
-    )
+    at = calls.index(call)
+    # The inherited statements are read first, so that their names and rules are those of the base.
+    with env.inner():
+        env.known = frozenset()
+        inherited = parser.inherited_statements(call)
     with env.inner():
         before = parser.statements(statements[:at])
+        env.known = after(inherited, env.known)
         added = parser.statements(statements[at + 1 :])
-    _check_extension(definitions, method, before, added)
-    return [*inherited[:guards], *before, *inherited[guards:], *added]
+    if not method.may_replace:
+        _check_extension(parser.definitions, method, (*before, *added))
+    front = _tests_of_members(inherited) if all(isinstance(s, ir.Let) for s in before) else 0
+    return [*inherited[:front], *before, *inherited[front:], *added]
+
+
+def _plain_call(method: Definition, statement: ast.stmt) -> ast.Call | None:
+    """The call, if a statement passes all parameters on to the same method of the base class."""
+    match statement:
+        case ast.Expr(value=ast.Call() as call) if name_after_super(call) == method.tree.name:
+            if list(map(ast.unparse, call.args)) == _parameter_names(method)[1:]:
+                return call
+    return None
+
+
+def _tests_of_members(body: list[ir.Statement]) -> int:
+    """The number of leading guards, up to the last that may give a parameter its values."""
+    count = 0
+    for number, statement in enumerate(body, start=1):
+        if not isinstance(statement, ir.Require):
+            break
+        if isinstance(statement.condition, ir.Member):
+            count = number
+    return count
 
 
 def _check_extension(
-    definitions: Definitions,
-    method: Definition,
-    before: list[ir.Statement],
-    added: list[ir.Statement],
+    definitions: Definitions, method: Definition, added: tuple[ir.Statement, ...]
 ) -> None:
-    """Refuse whatever could change what the extended action does: only locals before it, only
-    history and the class's own variables after it.
-
-    A variant may do everything after it.
-    """
-    name, replacing = method.tree.name, method.may_replace
-    for statement in before:
-        if not isinstance(statement, ir.Let):
-            raise statement.place.error(
-                f"`{name}` changes a variable or adds a guard before it calls super(); "
-                "move this line below the call"
-            )
-    for item in () if replacing else ir.walk_all(tuple(added)):
+    """Refuse whatever could change what the extended action does."""
+    name = method.tree.name
+    for item in ir.walk_all(added):
         if isinstance(item, ir.Require):
             raise item.place.error(
                 f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
@@ -212,17 +203,19 @@ def _check_extension(
 
 
 def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
-    """The state set that a leading `require(name in self.set)` draws a parameter from; the guard
-    becomes the domain.
+    """The state set that `require(name in self.set)` draws a parameter from.
+
+    The guard becomes the domain. No statement before it may change the set.
     """
+    changed: set[str] = set()
     for i, statement in enumerate(body):
-        if not isinstance(statement, ir.Require):
-            return None
-        match statement.condition:
-            case ir.Member(element=ir.Name(name=element), set=ir.Read() as members) if (
-                element == name and not statement.rule
-            ):
+        match statement:
+            case ir.Require(
+                condition=ir.Member(element=ir.Name(name=element), set=ir.Read() as members),
+                rule="",
+            ) if element == name and members.variable not in changed:
                 if all(isinstance(key, ir.Name) and key.name in earlier for key in members.keys):
                     del body[i]
                     return ir.SetDomain(members)
+        changed |= ir.written(statement)
     return None

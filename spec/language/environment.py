@@ -7,6 +7,7 @@ from contextlib import contextmanager
 
 from spec.language import ir
 from spec.language.errors import SpecError
+from spec.language.live.functions import Definition
 from spec.language.narrowing import Known
 from spec.language.types import Type
 
@@ -19,9 +20,17 @@ class Environment:
             (`after`).
         in_action: Whether an expression may leave the scope.
         writable: Whether a statement may change variables.
+        method: The method whose text is read. It gives `super()` its meaning.
     """
 
-    def __init__(self, states: dict[str, bool], in_action: bool, writable: bool = False) -> None:
+    def __init__(
+        self,
+        states: dict[str, bool],
+        in_action: bool,
+        writable: bool = False,
+        method: Definition | None = None,
+    ) -> None:
+        self.method = method
         self.states, self.in_action, self.writable = states, in_action, writable
         self.locals: dict[str, tuple[str, Type]] = {}
         self.known: Known = frozenset()
@@ -44,6 +53,13 @@ class Environment:
             yield
         finally:
             self.locals, self.known = saved
+
+    def within(self, method: Definition) -> Environment:
+        """The names for the body of a method that takes the place of its call."""
+        states = {method.tree.args.args[0].arg: False}
+        inner = Environment(states, self.in_action, self.writable, method)
+        inner.taken, inner.entries, inner.known = self.taken, self.entries, self.known
+        return inner
 
     def bind(self, name: str, type_: Type) -> str:
         """Enter a name; returns its unique form in the IR."""

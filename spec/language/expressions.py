@@ -433,15 +433,19 @@ class ExpressionParser(Maps):
         self, node: ast.Call, name: str, parameters: tuple[tuple[str, Type], ...]
     ) -> tuple[ir.Expr, ...]:
         """The arguments of a helper's call, in the order of its parameters."""
+        self.check_arguments(node, name, [parameter for parameter, _ in parameters])
+        return tuple(self.kept(a, t) for a, (_, t) in zip(node.args, parameters, strict=True))
+
+    def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
+        """Refuse a call unless it has one argument for each parameter, by position."""
         if len(node.args) != len(parameters) or node.keywords:
             given = "arguments with names" if node.keywords else self._given(node)
-            form = f"{ast.unparse(node.func)}({', '.join(n for n, _ in parameters)})"
+            form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
             self.source.error(
                 node,
                 f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
                 f"write {form}",
             )
-        return tuple(self.kept(a, t) for a, (_, t) in zip(node.args, parameters, strict=True))
 
 
 def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from types import FunctionType
 
 from spec.language import ir
-from spec.language.action_parser import parse_action
+from spec.language.action_parser import action_body, parse_action
 from spec.language.annotations import (
     declares_switch,
     is_constant,
@@ -76,6 +76,8 @@ class Definitions:
         errors.
         """
         self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
+        self._replaced: dict[Definition, str] = {}
+        """The names in the IR of the helpers that only `super()` reaches."""
         self._open: list[Definition] = []
         self._generated: dict[ir.Helper, ir.Helper] = {}
         self._actions: dict[Definition, ir.Action] = {}
@@ -139,6 +141,7 @@ class Definitions:
     def _free_name(self, name: str) -> str:
         taken = {*self.methods, *(other.tree.name for other in self.functions.values())}
         taken |= {other.name for other in self._generated.values()}
+        taken.update(self._replaced.values())
         while name in taken:
             name += "_"
         return name
@@ -152,6 +155,10 @@ class Definitions:
             finally:
                 self._open.pop()
         return self._actions[method]
+
+    def statements_of(self, method: Definition, parser: BodyParser) -> list[ir.Statement]:
+        """The statements of an action that `super()` calls."""
+        return action_body(method, parser)
 
     def asked_action(self, source: Source, node: ast.Attribute) -> ir.Action | None:
         """The action in `enabled(self.act)`. None if a variant has dropped it."""
@@ -193,6 +200,14 @@ class Definitions:
             )
         return self._helper(method, method=True)
 
+    def inherited(self, method: Definition) -> ir.Helper | ir.Procedure:
+        """The helper or procedure that `super()` calls."""
+        name = method.tree.name
+        if method is not self.methods[name] and method not in self._replaced:
+            owner = method.owner or object
+            self._replaced[method] = self._free_name(f"{name}_of_{owner.__name__}")
+        return self._helper(method, method=True)
+
     def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
         """The helper that a function outside the class defines.
 
@@ -212,7 +227,7 @@ class Definitions:
         return {
             name
             for name, method in self.methods.items()
-            if not method.kind and method not in self._parsed
+            if not method.kind and self._parsed.keys().isdisjoint(method.chain())
         }
 
     def _helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
@@ -226,20 +241,19 @@ class Definitions:
         if key not in self._parsed:
             self._open.append(key)
             try:
-                self._parsed[key] = self._parse_helper(source, tree, method)
+                self._parsed[key] = self._parse_helper(key, method)
             finally:
                 self._open.pop()
         return self._parsed[key]
 
-    def _parse_helper(
-        self, source: Source, tree: ast.FunctionDef, method: bool
-    ) -> ir.Helper | ir.Procedure:
+    def _parse_helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
+        source, tree = key.source, key.tree
+        name = self._replaced.get(key, tree.name)
         check_signature(source, tree, method)
         arguments = tree.args.args
         is_procedure = isinstance(tree.returns, ast.Constant) and tree.returns.value is None
-        env = Environment(
-            {arguments[0].arg: False} if method else {}, in_action=True, writable=is_procedure
-        )
+        states = {arguments[0].arg: False} if method else {}
+        env = Environment(states, in_action=True, writable=is_procedure, method=key)
         parameters = []
         for argument in arguments[1 if method else 0 :]:
             type_ = read_value_type(source, annotation_of(source, argument))
@@ -253,11 +267,11 @@ class Definitions:
             )
         if is_procedure:
             body = BodyParser(source, self, env).block(tree.body)
-            return ir.Procedure(tree.name, tuple(parameters), body, doc, place)
+            return ir.Procedure(name, tuple(parameters), body, doc, place)
         expression = BodyParser(source, self, env).value_body(
             tree.body, read_value_type(source, tree.returns), tree
         )
-        return ir.Helper(tree.name, tuple(parameters), expression, doc, place)
+        return ir.Helper(name, tuple(parameters), expression, doc, place)
 
 
 def _definitions(cls: type, base: type) -> Definitions:
@@ -332,11 +346,11 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
                 case "refines":
                     refinements.append(parse_refinement(definitions, method))
                 case kind if kind in ir.TEMPORAL:
-                    properties.append(parse_temporal(definitions, method.source, method.tree, kind))
+                    properties.append(parse_temporal(definitions, method))
                 case kind if kind in PROPERTY_KINDS:
                     properties.append(parse_property(definitions, method))
                 case "progress":
-                    theorem = parse_temporal(definitions, method.source, method.tree, "progress")
+                    theorem = parse_temporal(definitions, method)
                     definitions.theorems.append(theorem)
                 case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
                     definitions.method(method.source, method.tree, name)

@@ -41,7 +41,8 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
             f"{called} returns {ast.unparse(tree.returns)}",
             "a property is true or false: write `-> bool`",
         )
-    env = Environment({name: i == 1 for i, name in enumerate(names)}, in_action=False)
+    states = {name: i == 1 for i, name in enumerate(names)}
+    env = Environment(states, in_action=False, method=method)
     body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
     topic = _topic(method) if kind == "lemma" else ""
     uses = method.mark.uses if method.mark else ()
@@ -63,10 +64,9 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
     )
 
 
-def parse_temporal(
-    definitions: Definitions, source: Source, tree: ast.FunctionDef, kind: str
-) -> ir.Property:
+def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
     """The IR of a property of whole runs."""
+    source, tree, kind = method.source, method.tree, method.kind
     check_signature(source, tree)
     is_pair = kind in ("leads_to", "progress")
     wanted = "tuple[bool, bool]" if is_pair else "bool"
@@ -76,7 +76,7 @@ def parse_temporal(
             f"`{tree.name}` returns {ast.unparse(tree.returns)}",
             f"with @{kind}, write `-> {wanted}`",
         )
-    env = Environment({tree.args.args[0].arg: False}, in_action=False)
+    env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parameters = []
     for argument in tree.args.args[1:]:
         type_, domain = parameter_type(source, annotation_of(source, argument))
@@ -160,7 +160,7 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
             f"the refinement mapping `{tree.name}` has more parameters than self",
             "remove them",
         )
-    env = Environment({tree.args.args[0].arg: False}, in_action=False)
+    env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parser = BodyParser(source, definitions, env)
     statement, *more = without_docstring(tree.body) or tree.body
     call = statement.value if isinstance(statement, ast.Return) and not more else None

@@ -13,8 +13,12 @@ from spec.language.checks import accesses, order_dependent
 from spec.language.choices import enabled
 from spec.language.errors import SpecError, nearest_or
 from spec.language.expressions import ExpressionParser
+from spec.language.inherited import inherited_method
+from spec.language.live.functions import Definition, name_after_super
+from spec.language.live.marks import MARKED_HELPERS
 from spec.language.narrowing import Known, after, shown, unless_read
 from spec.language.operators import REFERENCE, map_form
+from spec.language.signatures import annotation_of, check_signature, parameter_type
 from spec.language.source import without_docstring
 from spec.language.types import (
     BOOL,
@@ -83,6 +87,8 @@ class BodyParser(ExpressionParser):
         match node:
             case ast.Expr(value=ast.Constant(value=str())) | ast.Pass():
                 return []
+            case ast.Expr(value=ast.Call() as call) if name_after_super(call):
+                return self.inherited_statements(call)
             case (
                 ast.Expr(value=ast.Call() as call)
                 | ast.Assign(targets=[ast.Name()], value=ast.Call() as call)
@@ -182,19 +188,71 @@ class BodyParser(ExpressionParser):
         if self._global(call.func) is values.require:
             return self._require(call)
         if isinstance(call.func, ast.Attribute) and ast.unparse(call.func.value) in self.env.states:
-            procedure = self.definitions.method(self.source, call, call.func.attr)
-            if isinstance(procedure, ir.Helper):
-                self.source.error(
-                    call,
-                    f"the result of `{procedure.name}` is not used",
-                    "use it in a guard or an assignment, or remove the call",
-                )
-            return ir.Perform(
-                procedure=procedure,
-                arguments=self.arguments(call, procedure.name, procedure.parameters),
-                place=self.source.place(call),
-            )
+            return self._perform(call, self.definitions.method(self.source, call, call.func.attr))
         self._refuse_call(call)
+
+    def _perform(self, call: ast.Call, procedure: ir.Helper | ir.Procedure) -> ir.Statement:
+        if isinstance(procedure, ir.Helper):
+            self._refuse_unused_result(call)
+        arguments = self.arguments(call, procedure.name, procedure.parameters)
+        return ir.Perform(procedure=procedure, arguments=arguments, place=self.source.place(call))
+
+    def _refuse_unused_result(self, call: ast.Call) -> NoReturn:
+        assert isinstance(call.func, ast.Attribute)
+        found = f"the result of `{call.func.attr}` is not used"
+        self.source.error(call, found, "use it in a guard or an assignment, or remove the call")
+
+    def inherited_statements(self, call: ast.Call) -> list[ir.Statement]:
+        """The statements for which `super().name(...)` stands on a line of its own."""
+        method = inherited_method(self.definitions.members, self.source, self.env.method, call)
+        if not method.kind:
+            return [self._perform(call, self.definitions.inherited(method))]
+        if method.kind not in ("action", "init"):
+            self._refuse_unused_result(call)
+        parser, named = self._enter(method, call)
+        return [*named, *self.definitions.statements_of(method, parser)]
+
+    def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
+        if not name_after_super(node):
+            return super()._method(node, func)
+        method = inherited_method(self.definitions.members, self.source, self.env.method, node)
+        if method.kind in ("", *MARKED_HELPERS):
+            return self._helper(node, self.definitions.inherited(method), primed=False)
+        if method.kind in ("action", "init"):
+            instead = "call it on a line of its own, in an action"
+            self.source.error(node, f"`{func.attr}` returns no value", instead)
+        if method.kind in ("leads_to", "progress", "refines", "lane"):
+            found = f"`{func.attr}` is marked @{method.kind}, so its result is not a condition"
+            self.source.error(node, found, "move the shared part to a method without a decorator")
+        parser, named = self._enter(method, node)
+        body = parser.value_body(method.tree.body, BOOL, method.tree, is_tested=True)
+        for let in reversed(named):
+            body = ir.LetIn(type=BOOL, name=let.name, value=let.value, body=body, place=let.place)
+        return body
+
+    def _enter(self, method: Definition, call: ast.Call) -> tuple[BodyParser, list[ir.Let]]:
+        """A parser for the body of an inherited method, and the locals for its arguments."""
+        check_signature(method.source, method.tree)
+        env, parameters, named = self.env.within(method), method.tree.args.args[1:], []
+        self.check_arguments(call, method.tree.name, [p.arg for p in parameters])
+        for parameter, given in zip(parameters, call.args, strict=True):
+            name, text = parameter.arg, ast.unparse(given)
+            if method.kind in ("action_property", "witness"):
+                if text not in self.env.states:
+                    self.source.error(given, f"`{text}` is not a state", "pass `after`")
+                env.states[name] = self.env.states[text]
+                continue
+            if text == name and name in self.env.locals:
+                env.locals[name] = self.env.locals[name]
+                continue
+            type_, _ = parameter_type(method.source, annotation_of(method.source, parameter))
+            value = self.kept(given, type_)
+            if isinstance(value, ir.Name):
+                env.locals[name] = value.name, type_
+            else:
+                place = self.source.place(given)
+                named.append(ir.Let(name=env.bind(name, type_), value=value, place=place))
+        return BodyParser(method.source, self.definitions, env), named
 
     def _refuse_call(self, call: ast.Call) -> NoReturn:
         instead = nearest_or(

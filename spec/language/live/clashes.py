@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
 from types import CodeType, FunctionType
 
-from spec.language.live.functions import Definition, names_of
+from spec.language.live.functions import Definition, name_after_super, names_of
 from spec.language.live.marks import is_generated
 
 
@@ -43,8 +43,7 @@ def refuse_hiding(method: Definition, may_hide: Callable[[Definition, Definition
 
 def calls_super(method: Definition) -> bool:
     """Whether a method runs the one above it."""
-    calls = (node for node in ast.walk(method.tree) if isinstance(node, ast.Call))
-    return any(ast.unparse(call.func) == f"super().{method.tree.name}" for call in calls)
+    return method.tree.name in map(name_after_super, ast.walk(method.tree))
 
 
 def shared_helpers(owners: Sequence[type], used: set[str]) -> Iterator[tuple[str, type, type]]:

@@ -63,6 +63,10 @@ class Definition:
         tree.decorator_list, tree.returns = [], None
         for argument in tree.args.args:
             argument.annotation = None
+        for node in ast.walk(tree):
+            match node:
+                case ast.Call(func=ast.Name(id="super"), args=[ast.Name() as written, _]):
+                    written.id = "__class__"
         # `super()` needs `__class__` around the method. The method's name must hide no global one.
         name, tree.name = tree.name, "__method__"
         whole = ast.parse("def make(__class__):\n    return __method__")
@@ -77,6 +81,14 @@ class Definition:
         method: FunctionType = made["make"](owner)
         method.__name__ = name
         return method
+
+
+def name_after_super(node: ast.AST) -> str:
+    """The name in a call `super().name(...)`. Empty for any other node."""
+    match node:
+        case ast.Call(func=ast.Attribute(value=ast.Call(func=ast.Name(id="super")), attr=name)):
+            return name
+    return ""
 
 
 def read_function(function: FunctionType, name: str) -> Definition:

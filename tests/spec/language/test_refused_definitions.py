@@ -373,8 +373,8 @@ EXTENSIONS = [
         " or declare a variant: `class Name(Base, variant=True)`",
     ),
     (
-        "@action\n«def act(self, m: Node) -> None:\n    super().act(m)",
-        "`act` has other parameters than in the base class; write def act(self, n)",
+        "@action\ndef act(self, n: Node, m: Node) -> None:\n    «super().act(n, m)",
+        "`act` takes 1 argument by position, got 2 arguments; write super().act(n)",
     ),
     (
         "@action\ndef more(self, n: Node) -> None:\n    «super().more(n)",
@@ -382,15 +382,19 @@ EXTENSIONS = [
     ),
     (
         "@action\ndef act(self, n: Node) -> None:\n    super().act(n)\n    «require(n in self.votes)",
-        "`act` adds a guard to the action of the base class; after super(), an action may only set history variables and variables of its own class",
+        "`act` adds a guard to the action of the base class; set only history variables and variables of this class, or declare a variant: `class Name(Base, variant=True)`",
     ),
     (
         "@action\ndef act(self, n: Node) -> None:\n    super().act(n)\n    «self.flag = False",
-        "`act` sets `flag`, a variable of the base class; after super(), an action may only set history variables and variables of its own class",
+        "`act` sets `flag`, a variable of the base class; set only history variables and variables of this class, or declare a variant: `class Name(Base, variant=True)`",
     ),
     (
-        "@action\ndef act(self, n: Node) -> None:\n    «self.seen |= {n}\n    super().act(n)",
-        "`act` changes a variable or adds a guard before it calls super(); move this line below the call",
+        "@action\ndef act(self, n: Node) -> None:\n    «require(n in self.votes)\n    super().act(n)",
+        "`act` adds a guard to the action of the base class; set only history variables and variables of this class, or declare a variant: `class Name(Base, variant=True)`",
+    ),
+    (
+        "def every(self) -> bool:\n    return all(«super().has(n) for n in Node)",
+        "Python has no plain `super()` within a comprehension; write super(Extended, self).has(...)",
     ),
     (
         '@«lemma("")\ndef votes_are_seen(self) -> bool:\n    return self.votes <= self.seen',

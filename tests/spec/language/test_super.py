@@ -1,0 +1,136 @@
+"""`super()` means what it means in Python: compiled code must agree with CPython on each use."""
+
+import pytest
+
+from model_check.behaviour.redefined import replaced_methods
+from model_check.behaviour.refusal import refusal
+from model_check.explore.check import check
+from model_check.explore.contract import Options
+from spec.language import SpecError, Step
+from tests.model_check.explore.native.differential import compare
+
+BASE = """
+from __future__ import annotations
+from ionian import *
+
+class Node(Sort): pass
+
+@record
+class Call:
+    to: Node
+
+class Base(Protocol):
+    default_scope = Scope(node=3)
+    calls: Set[Call]
+    awake: Set[Node]
+    last: Option[Node]
+    ever: History[Set[Node]]
+
+    def init(self) -> None:
+        self.calls = Set()
+        self.awake = Set()
+        self.last = None
+        self.ever = Set()
+
+    def sleeps(self, n: Node) -> bool:
+        return n not in self.awake
+
+    def wake(self, n: Node) -> None:
+        self.awake |= {n}
+        self.ever |= {n}
+
+    @action
+    def call(self, n: Node) -> None:
+        require(self.sleeps(n))
+        self.calls |= {Call(n)}
+        self.last = None
+
+    @action
+    def hear(self, m: Call) -> None:
+        require(m in self.calls)
+        self.wake(m.to)
+
+    @invariant
+    def some_sleep(self) -> bool:
+        return len(Node) > 0 and len(self.awake) < 3
+
+    @action_property
+    def stays_awake(self, after: Base) -> bool:
+        return self.awake <= after.awake
+"""
+EVERY_USE = """
+class Middle(Base, variant=True):
+    def sleeps(self, n: Node) -> bool:
+        return super().sleeps(n) and self.last != n
+
+    def wake(self, n: Node) -> None:
+        super(Middle, self).wake(n)
+        self.last = n
+
+class Varied(Middle, variant=True):
+    def sleeps(self, n: Node) -> bool:
+        return any(super(Varied, self).sleeps(p) for p in Node if p == n)
+
+    def call(self, p: Node, n: Node) -> None:
+        if p != n:
+            super().call(p)
+        else:
+            self.awake -= {p}
+            super().call(n)
+
+    def hear(this, message: Call) -> None:
+        require(super().sleeps(message.to))
+        this.last = None
+        super().hear(message)
+
+    @action
+    def call_again(self, m: Call) -> None:
+        require(m in self.calls)
+        super().call(m.to)
+
+    def some_sleep(self) -> bool:
+        return len(Node) == 3 and super().some_sleep()
+
+    def stays_awake(self, then: Varied) -> bool:
+        return super().stays_awake(then) or then.last is None
+"""
+
+
+def test_compiled_code_agrees_with_cpython(load_spec):
+    protocol = load_spec(BASE + EVERY_USE).Varied()
+    assert compare(protocol, Options(properties=("stays_awake",)))["violation"] is None
+
+
+def test_an_explanation_follows_the_call(load_spec):
+    result = check(load_spec(BASE + EVERY_USE).Varied, engine="interpreter", deadlock=False)
+    assert result.ignored == ("ever",)
+    assert result.explanation.conjunct == "len(self.awake) < 3"
+
+
+def test_a_refusal_follows_the_call(load_spec):
+    spec = load_spec(BASE + EVERY_USE)
+    protocol, node = spec.Varied(), spec.Node(0)
+    hear = Step("hear", (("message", spec.Call(node)),))
+    called = protocol.step(protocol.initial_states()[0], Step("call", (("p", node), ("n", node))))
+    assert refusal(protocol, protocol.step(called, hear), hear).conjunct == "super().sleeps(n)"
+
+
+def test_a_weakened_property_is_named(load_spec):
+    text = """
+class Weak(Base):
+    def some_sleep(self) -> bool:
+        return super().some_sleep() or True
+"""
+    assert "some_sleep of Base" in str(replaced_methods(load_spec(BASE + text).Weak))
+
+
+def test_a_guard_shows_nothing_about_what_the_inherited_step_changes(load_spec):
+    text = """
+class Stale(Base, variant=True):
+    def call(self, n: Node) -> None:
+        require(self.last is not None)
+        super().call(n)
+        self.awake |= {self.last}
+"""
+    with pytest.raises(SpecError, match="None"):
+        load_spec(BASE + text)
