@@ -233,7 +233,7 @@ class Sessions:
     def _note_failure(self, error: BaseException, index: int, done: _Done) -> None:
         """An exception is a command's outcome, unless other nodes may well not have raised it."""
         if isinstance(error, Unreadable):
-            raise self._outdated(f"index {index}", error, f", or {self._way_past(index)}") from None
+            raise self._outdated(f"index {index}", error) from None
         if isinstance(error, GeneratorExit | KeyboardInterrupt):
             raise error
         if isinstance(error, MemoryError) or not isinstance(error, Exception):
@@ -248,11 +248,12 @@ class Sessions:
 
     def _way_past(self, index: int) -> str:
         skip = f'skip=["{entries.name(index, self._entry)}"]'
-        return f"if it stops a majority, start every node with {skip}"
+        fix = "mend apply or add memory, and start the node again"
+        return f"{fix}. Only if no node has ever got past this entry, erase it with {skip}"
 
-    def _outdated(self, place: str, error: Unreadable, other_fix: str = "") -> Outdated:
+    def _outdated(self, place: str, error: Unreadable) -> Outdated:
         fix = f"declare it in {type(self.machine).__name__}.replicated_types as the writer did"
-        return Outdated(f"{place} holds {error}; {fix}{other_fix}")
+        return Outdated(f"{place} holds {error}; {fix}")
 
     def _record(self, checksum: int) -> None:
         self.digests.add(checksum)

@@ -11,11 +11,10 @@ from dataclasses import dataclass
 from impl.runtime.checks import check_seconds
 from impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown, Stopped
 from impl.runtime.objects.access import Access
+from impl.runtime.objects.guard import Guard
 from impl.runtime.objects.store import LOCK, Chance
 from impl.runtime.system.present import system
 
-_OWN_SHARE = 0.9
-"""A holder uses this share of its time. So the rates of two clocks may differ by a tenth."""
 _RENEWALS = 4
 """In each period."""
 _PAUSE = 0.05
@@ -108,40 +107,35 @@ class Claims:
         Raises:
             ClaimLost: It was not renewed in time. The block was cancelled, or has run too long.
         """
-        is_done = False
+        guard = Guard(self._seconds, claim.sent_at, self._lost())
         try:
-            async with asyncio.timeout(self._left(claim.sent_at)) as limit:
-                renewing = asyncio.create_task(self._keep_renewing(claim, limit))
+            with guard:
+                renewing = asyncio.create_task(self._keep_renewing(claim, guard))
                 try:
                     yield
                 finally:
                     renewing.cancel()
-            is_done = True
-        except TimeoutError:
-            if limit.expired():
-                raise self._lost() from None
-            raise
-        finally:
-            if not is_done and not limit.expired():
+        except BaseException:
+            if not guard.is_lost:
                 with suppress(NotApplied, OutcomeUnknown):  # it then expires
                     await self.end(claim.token, is_done=False, timeout=self._seconds)
+            raise
+        was_held = not guard.is_overdue
         with suppress(NotApplied, OutcomeUnknown):
-            if not await self.end(claim.token, is_done=True, timeout=self._seconds):
-                raise self._lost()
+            was_held = await self.end(claim.token, is_done=True, timeout=self._seconds)
+        if not was_held:
+            raise self._lost()
 
-    async def _keep_renewing(self, claim: Claim, limit: asyncio.Timeout) -> None:
-        loop = asyncio.get_running_loop()
+    async def _keep_renewing(self, claim: Claim, guard: Guard) -> None:
         sent_at = claim.sent_at
-        while True:
+        while not guard.is_lost:
             await asyncio.sleep(sent_at + self._seconds / _RENEWALS - system().uptime())
             sent_at = system().uptime()
             with suppress(NotApplied, OutcomeUnknown):
-                is_held = await self.renew(claim.token, self._seconds)
-                if not limit.expired():
-                    limit.reschedule(loop.time() + (self._left(sent_at) if is_held else 0))
-
-    def _left(self, sent_at: float) -> float:
-        return sent_at + _OWN_SHARE * self._seconds - system().uptime()
+                if await self.renew(claim.token, self._seconds):
+                    guard.extend(sent_at)
+                else:
+                    guard.lose()
 
     def _lost(self) -> ClaimLost:
         kind, name = self._place

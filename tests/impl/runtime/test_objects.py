@@ -1,6 +1,7 @@
 """The ready dict, queue and lock, at a member and through a client."""
 
 import asyncio
+from contextlib import suppress
 
 import pytest
 
@@ -123,6 +124,36 @@ async def test_a_holder_that_is_cut_off_stops_before_the_next_one_begins(virtual
     with pytest.raises(ClaimLost):
         await holding
     await waiting
+
+
+async def ignores_cancellations():
+    for _ in range(40):
+        with suppress(asyncio.CancelledError):
+            await asyncio.sleep(100)
+
+
+async def raises_another_error():
+    try:
+        await asyncio.sleep(100)
+    finally:
+        await asyncio.sleep(0.4)
+        raise KeyError("cleaned up")
+
+
+@pytest.mark.parametrize("block", [ignores_cancellations, raises_another_error])
+@in_virtual_time
+async def test_a_loss_ends_any_block_in_time(virtual, block):
+    async def work(home):
+        with pytest.raises(ClaimLost) as lost:  # noqa: PT012
+            async with Lock(home, "lock").hold():
+                virtual.cut(2)
+                await block()
+        assert isinstance(lost.value.__cause__, KeyError) == (block is raises_another_error)
+        assert not asyncio.current_task().cancelling()
+        await asyncio.sleep(1)
+
+    home, _ = await homes(virtual, by_client=False)
+    assert await virtual.timed(home.run(work)) < 10.1
 
 
 @in_virtual_time

@@ -1,0 +1,92 @@
+"""Ends the block of a holder whose time is over.
+
+One cancellation is not enough. A block may catch it, and Python 3.11's `wait_for` drops one that
+arrives just when its work has ended. So a loss lasts: the task is cancelled until it has left.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Self
+
+from impl.runtime.errors import ClaimLost
+from impl.runtime.system.present import system
+
+_WORK_SHARE = 0.85
+"""After this share of its time, the block is cancelled once, so that it can clean up."""
+_OWN_SHARE = 0.9
+"""From here on, each `await` is cancelled. So the rates of two clocks may differ by a tenth."""
+_BURST = 16
+"""Cancellations in consecutive turns of the event loop.
+
+A timer alone would always fire after the block's longest step, and might be dropped each time.
+"""
+_PAUSE = 0.005
+"""Seconds between two bursts. A block that needs time to end must not keep the processor busy."""
+
+
+class Guard:
+    """Use it in `with`, around the block. It raises `error` if the claim was lost meanwhile."""
+
+    def __init__(self, seconds: float, sent_at: float, error: ClaimLost) -> None:
+        task = asyncio.current_task()
+        assert task is not None, "a coroutine enters the block"
+        self.is_lost = False
+        self._task = task
+        self._loop = task.get_loop()
+        self._seconds = seconds
+        self._sent_at = sent_at
+        self._error = error
+        self._earlier_cancellations = task.cancelling()
+        self._cancellations = 0
+
+    def __enter__(self) -> Self:
+        self._timer: asyncio.Handle = self._loop.call_later(self._left(_WORK_SHARE), self._warn)
+        return self
+
+    def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
+        self._timer.cancel()
+        if not self.is_lost:
+            return
+        for _ in range(self._cancellations):
+            self._task.uncancel()
+        if error is None or isinstance(error, Exception):
+            raise self._error from error
+        is_cancelled_by_others = self._task.cancelling() > self._earlier_cancellations
+        if isinstance(error, asyncio.CancelledError) and not is_cancelled_by_others:
+            raise self._error from None
+
+    @property
+    def is_overdue(self) -> bool:
+        """Whether the time is over. No timer says so while the block holds up the event loop."""
+        return self._left(_OWN_SHARE) < 0
+
+    def extend(self, sent_at: float) -> None:
+        """A renewal that left at this time has succeeded."""
+        if not self.is_lost:
+            self._sent_at = sent_at
+            self._timer.cancel()
+            self._timer = self._loop.call_later(self._left(_WORK_SHARE), self._warn)
+
+    def lose(self) -> None:
+        """Another process may have the claim already."""
+        self._timer.cancel()
+        self._cancel()
+        if self._task.done():  # it has left the block open, as within a generator
+            return
+        if self._cancellations % _BURST:
+            self._timer = self._loop.call_soon(self.lose)
+        else:
+            self._timer = self._loop.call_later(_PAUSE, self.lose)
+
+    def _warn(self) -> None:
+        self._cancel()
+        self._timer = self._loop.call_later(self._left(_OWN_SHARE), self.lose)
+
+    def _cancel(self) -> None:
+        self.is_lost = True
+        self._cancellations += 1
+        self._task.cancel()
+
+    def _left(self, share: float) -> float:
+        return self._sent_at + share * self._seconds - system().uptime()
