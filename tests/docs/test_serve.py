@@ -52,6 +52,28 @@ def test_a_backup_is_restored(tmp_path, monkeypatch):
         assert etcdctl(new.nodes[0].client, "get", "color") == "color\nblue\n"
 
 
+@needs_etcd
+@pytest.mark.slow
+def test_each_command_for_operators(tmp_path):
+    """As it is printed, with a URL as the endpoint."""
+    table = PAGE.partition("## Operate it")[2].partition("###")[0]
+    remove, add, *others = re.findall(r"`etcdctl (.*?)`", table)
+    assert len(others) >= 4
+    with Cluster(IONIAN, tmp_path, 1) as cluster:
+        (node,) = cluster.nodes
+        values = {"NAME": "new", "URL": f"http://{cluster.add().peer}", "N": "1"}
+
+        def output(command):
+            return etcdctl(
+                f"http://{node.client}", *(values.get(word, word) for word in command.split())
+            )
+
+        values["ID"] = output(add).split()[1]
+        for command in (*others, remove, "defrag --cluster"):
+            output(command)
+        assert output("endpoint status --cluster").startswith(f"http://{node.client}, ")
+
+
 def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
     """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py
     starts one with TLS.

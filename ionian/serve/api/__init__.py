@@ -1,5 +1,6 @@
 """What etcd's clients send and expect.
 
 - `messages.py`: the messages. `schema.py`: makes protobuf classes of them.
+- `health.py`: the messages of gRPC's health service.
 - `errors.py`: etcd's errors. `checks.py`: what is wrong with a request, whatever the store holds.
 """

@@ -6,7 +6,9 @@ import asyncio
 import json
 import re
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from contextlib import asynccontextmanager
 from functools import partial
+from http import HTTPStatus
 from time import monotonic
 from typing import Any, TypeVar
 
@@ -15,10 +17,11 @@ from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
-from starlette.types import Receive, Scope, Send
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from ionian.serve.api.errors import CallError, Code, Error, EtcdError, invalid, unimplemented
 from ionian.serve.ports import monitoring
+from ionian.serve.ports.deadlines import DeadlineExceeded, seconds_of
 from ionian.serve.ports.metrics import Meter, Metrics
 from ionian.serve.ports.room import Body, Room, client_left, until_client_leaves
 from ionian.serve.services import methods
@@ -48,21 +51,36 @@ _HTTP_STATUS = {
 
 def application(
     member: Member, served: Sequence[Unary | Streaming], metrics: Metrics, room: Room
-) -> Starlette:
+) -> ASGIApp:
     """The pages for monitoring, and a path for each of the given methods."""
 
     async def refuse(request: Request) -> Response:
-        return _refusal(unimplemented(request.url.path))
+        return _refusal(unimplemented(request.scope["path"]))
 
     routes = monitoring.routes(member, metrics)
     for prefix in _PREFIXES if served else ():
-        for method in served:
+        for method in (each for each in served if each.path):
             endpoint = partial(_answer, member, room, method, metrics.meter(method))
             for below in ("", "kv/") if method.path in _ALSO_BELOW_KV else ("",):
                 routes.append(Route(f"{prefix}/{below}{method.path}", endpoint, methods=["POST"]))
         routes.append(Route(f"{prefix}/{{rest:path}}", refuse, methods=["POST"]))
     routes.append(Route("/v2/{rest:path}", refuse, methods=["GET", "PUT", "POST", "DELETE"]))
-    return Starlette(routes=routes)
+    return partial(_route, Starlette(routes=routes))
+
+
+async def _route(routes: ASGIApp, scope: Scope, receive: Receive, send: Send) -> None:
+    """HAProxy probes with OPTIONS by default. Unlike etcd's, the answer lets no web page in."""
+    answer = Response() if scope["method"] == "OPTIONS" else routes
+    await answer(scope, receive, send)
+
+
+@asynccontextmanager
+async def _deadline(scope: Scope) -> AsyncIterator[None]:
+    try:
+        async with asyncio.timeout(seconds_of(dict(scope["headers"]).get(b"grpc-timeout", b""))):
+            yield
+    except TimeoutError:
+        raise DeadlineExceeded from None
 
 
 async def _answer(
@@ -79,7 +97,8 @@ async def _answer(
                 return _Stream(member, room, method, meter, requests, needs_leader)
             if len(requests) > 1:
                 raise invalid(f"{method.name} takes one JSON object; got {len(requests)}")
-            encoded = await methods.call(member, method, requests[0], needs_leader)
+            async with _deadline(request.scope):
+                encoded = await methods.call(member, method, requests[0], needs_leader)
     except CallError as error:
         meter.count(error.code)
         return _refusal(error)
@@ -148,9 +167,13 @@ def _dumped(value: dict[str, Any]) -> bytes:
     return json.dumps(value, separators=(",", ":")).encode()
 
 
+def _status(error: CallError) -> int:
+    return 504 if isinstance(error, DeadlineExceeded) else _HTTP_STATUS.get(error.code, 500)
+
+
 def _refusal(error: CallError) -> Response:
     fields = {"error": error.text, "message": error.text, "code": error.code.value}
-    return Response(_dumped(fields), _HTTP_STATUS.get(error.code, 500), None, "application/json")
+    return Response(_dumped(fields), _status(error), None, "application/json")
 
 
 class _Stream(Response):
@@ -192,12 +215,18 @@ class _Stream(Response):
         try:
             with self._room:
                 serving = self._serve(self._each_request(), write_result)
-                await race(serving, until_client_leaves(receive))
+                async with _deadline(scope):
+                    await race(serving, until_client_leaves(receive))
             self._meter.count(Code.OK)
         except CallError as error:
             self._meter.count(error.code)
-            status = _HTTP_STATUS.get(error.code, 500)
-            fields = {"grpc_code": error.code.value, "http_code": status, "message": error.text}
+            status = _status(error)
+            fields = {
+                "grpc_code": error.code.value,
+                "http_code": status,
+                "message": error.text,
+                "http_status": HTTPStatus(status).phrase,
+            }
             await write(_dumped({"error": fields}) + b"\n", status)
         await write(b"")
 

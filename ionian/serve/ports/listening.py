@@ -34,11 +34,18 @@ class ClientTLS:
         return context
 
 
-def bound(url: Url, patience: float) -> socket.socket:
-    """A socket that listens at a URL. It drops a client that is dead for `patience` seconds."""
+def bound(url: Url, patience: float, *, dual: bool = False) -> socket.socket:
+    """A socket that listens at a URL. It drops a client that is dead for `patience` seconds.
+
+    If it is `dual`, 0.0.0.0 and [::] each stand for all addresses of both families, as in etcd.
+    """
+    dual = dual and url.host in ("0.0.0.0", "::") and socket.has_dualstack_ipv6()
+    host = "::" if dual else url.host
     try:
-        family = socket.AF_INET6 if ":" in url.host else socket.AF_INET
-        listening = socket.create_server((url.host, url.port), family=family, backlog=1024)
+        family = socket.AF_INET6 if ":" in host else socket.AF_INET
+        listening = socket.create_server(
+            (host, url.port), family=family, backlog=1024, dualstack_ipv6=dual
+        )
     except OSError as error:
         reason = str(error.strerror).partition(" (while")[0]
         raise StartError(f"cannot listen at {url}: {reason}; choose another URL") from None

@@ -102,8 +102,10 @@ class _Server:
         applications = self._applications()
         connections = port.connections_per_port(config.limits, [url for url, _ in applications])
         limits = replace(config.limits, connections=connections)
+        numbers = [url.port for url, _ in applications]
         for url, application in applications:
-            listening = opened.enter_context(bound(url, limits.patience))
+            dual = url in config.client_urls and numbers.count(url.port) == 1
+            listening = opened.enter_context(bound(url, limits.patience, dual=dual))
             tls = config.tls if url.is_secure else None
             self._ports.append(port.serving(application, listening, tls, limits))
 

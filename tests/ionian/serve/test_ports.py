@@ -2,6 +2,7 @@
 
 import ctypes
 import gzip
+import re
 import shutil
 import socket
 import ssl
@@ -10,44 +11,35 @@ import subprocess
 import sys
 import time
 import zlib
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack
 
 import pytest
 from h2 import events
-from h2.config import H2Configuration
-from h2.connection import H2Connection
+from h2.settings import SettingCodes
 
-from benchmarks.serve.clusters import PATIENCE, Cluster, until
+from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, until
 from ionian.serve.ports import port
+from ionian.serve.ports.http.connection import PREFACE
 from ionian.serve.services.member import Limits
 from ionian.serve.services.urls import Url
 from tests.ionian.serve.clients import Client, Watch, grpc, pb, refusal
+from tests.ionian.serve.raw import (
+    CALLS,
+    PUT,
+    UNFINISHED,
+    WATCH,
+    WATCHERS,
+    Call,
+    connect,
+    framed,
+    member,
+    until_closed,
+    watch_by_json,
+)
 from tests.ionian.serve.test_api import post
+from tests.ionian.serve.test_kubernetes import ISOLATED
 
-CALLS = "ionian_open_calls"
-WATCHERS = "etcd_debugging_mvcc_watcher_total"
-UNFINISHED = "ionian_unfinished_request_bytes"
-PUT = pb.PutRequest(key=b"a").SerializeToString()
-WATCH = pb.WatchRequest(create_request={"key": b"a"}).SerializeToString()
-
-
-@contextmanager
-def member(root, tls=(), **limits):
-    program = (
-        "from functools import partial; from ionian.serve.start import flags; "
-        f"flags.Limits = partial(flags.Limits, **{limits}); "
-        "from ionian.__main__ import main; main()"
-    )
-    with Cluster((sys.executable, "-c", program, "serve"), root, 0, *tls) as cluster:
-        node = cluster.add()
-        scheme = "https" if tls else "http"
-        cluster.start(node, f"--listen-client-urls={scheme}://{node.client}", "--insecure")
-        until(node.is_healthy)
-        yield node
-        node.process.terminate()
-        assert node.process.wait(PATIENCE) == 0
-        log = node.log.read_text()
-        assert "Traceback" not in log
+SERVING, NOT_SERVING = b"\x08\x01", b"\x08\x02"
 
 
 @pytest.fixture(scope="module")
@@ -61,78 +53,6 @@ def node(tmp_path_factory):
 def hasty(tmp_path_factory):
     with member(tmp_path_factory.mktemp("hasty"), patience=2, idle_seconds=3) as node:
         yield node
-
-
-def connect(node):
-    return socket.create_connection(tuple(node.client.split(":")), PATIENCE)
-
-
-def watch_by_json(connection):
-    body = b'{"create_request": {"key": "Yg=="}}'
-    head = b"POST /v3/watch HTTP/1.1\r\nHost: member\r\nContent-Length: %d\r\n\r\n"
-    connection.sendall(head % len(body) + body)
-    return connection
-
-
-def chunks(connection):
-    with suppress(ConnectionResetError):
-        while data := connection.recv(1 << 16):
-            yield data
-
-
-def until_closed(connection):
-    return b"".join(chunks(connection))
-
-
-def framed(message, is_compressed=False):
-    return struct.pack(">?I", is_compressed, len(message)) + message
-
-
-class Call:
-    """One call on a connection of its own. Unlike grpcio, it does nothing by itself."""
-
-    def __init__(self, node, method, **headers):
-        self.socket = connect(node)
-        self.h2 = H2Connection(H2Configuration(header_encoding="ascii"))
-        self.h2.initiate_connection()
-        usual = {
-            ":method": "POST",
-            ":scheme": "http",
-            ":authority": node.client,
-            ":path": f"/etcdserverpb.{method}",
-            "content-type": "application/grpc",
-            "te": "trailers",
-        }
-        own = {f"grpc-{name}": value for name, value in headers.items()}
-        self.headers = list((usual | own).items())
-        self.h2.send_headers(1, self.headers)
-        self.send(b"")
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.socket.close()
-
-    def send(self, data, *, ends=False, frame_bytes=16_000):
-        for start in range(0, len(data), frame_bytes):
-            self.h2.send_data(1, data[start : start + frame_bytes])
-        if ends:
-            self.h2.end_stream(1)
-        self.socket.sendall(self.h2.data_to_send())
-
-    def status(self):
-        """Its code and its text; None if the call was dropped."""
-        for data in chunks(self.socket):
-            for event in self.h2.receive_data(data):
-                headers = dict(getattr(event, "headers", ()))
-                if "grpc-status" in headers:
-                    return f"{headers['grpc-status']} {headers.get('grpc-message', 'OK')}"
-                if isinstance(
-                    event, events.StreamReset | events.StreamEnded | events.ConnectionTerminated
-                ):
-                    return None
-        return None
 
 
 @pytest.mark.parametrize("compression", [grpc.Compression.Gzip, grpc.Compression.Deflate])
@@ -249,11 +169,138 @@ def test_clients_leave_descriptors_to_the_replica(monkeypatch):
     assert port.connections_per_port(Limits(), urls) == (1024 - 128) // 2
 
 
-def test_the_limit_on_headers(node):
+@pytest.mark.parametrize(("size", "status"), [(65_536, 200), (65_537, 431), (3_000_000, 431)])
+def test_the_limit_on_headers(node, size, status):
+    head = b"GET /livez HTTP/1.1\r\nHost: member\r\n"
+    large = (head + b"Connection: close\r\nX: ").ljust(size - 4, b"x") + b"\r\n\r\n"
     with connect(node) as connection:
-        fields = b"".join(b"X-%d: %b\r\n" % (number, b"x" * 1000) for number in range(70))
-        connection.sendall(b"GET /livez HTTP/1.1\r\nHost: member\r\n%b\r\n" % fields)
-        assert b" 431 " in connection.recv(1000)
+        connection.sendall(head + b"\r\n" + large)
+        assert re.findall(rb"HTTP/1.1 (\d+)", until_closed(connection)) == [b"200", b"%d" % status]
+
+
+def test_large_headers_end_only_their_call(node):
+    with Call(node, "KV/Put") as call:
+        call.h2.send_headers(3, call.headers + 70 * [("x", "y" * 1000)], end_stream=True)
+        call.send(b"")
+        assert (":status", "431") in call.next(events.ResponseReceived).headers
+        call.send(framed(PUT), ends=True)
+        assert call.status() == "0 OK"
+
+
+@pytest.mark.parametrize("cancels", [False, True])
+def test_unread_requests_give_their_window_back(node, cancels):
+    with Call(node, "KV/Put") as call:
+        for _ in range(20):  # more than twice the window
+            while call.h2.outbound_flow_control_window < 500_000:
+                call.next(events.WindowUpdated)
+            stream = call.another("KV/Unknown", bytes(500_000), ends=not cancels)
+            if cancels:
+                call.h2.reset_stream(stream)
+            call.send(b"")
+        call.send(framed(PUT), ends=True)
+        assert call.status() == "0 OK"
+
+
+def test_a_large_response_does_not_hold_back_a_small_one(hasty):
+    with Client(hasty.client) as client, Call(hasty, "KV/Range") as call:
+        client.Put(key=b"large", value=bytes(900_000))
+        call.h2.update_settings({SettingCodes.INITIAL_WINDOW_SIZE: 1 << 20})
+        call.send(framed(pb.RangeRequest(key=b"large").SerializeToString()), ends=True)
+        call.next(events.ResponseReceived)
+        small = call.another("KV/Put", framed(PUT))
+        call.send(b"")
+        call.next(events.ResponseReceived)
+        call.h2.increment_flow_control_window(100_000)
+        call.send(b"")
+        assert call.next(events.StreamEnded | events.StreamReset).stream_id == small
+
+
+@pytest.mark.parametrize(
+    ("changed", "status"),
+    [
+        ({"content-type": None}, "0 OK"),
+        ({"content-type": "text/plain", "origin": "https://page.example"}, None),
+        ({":path": None}, None),
+    ],
+)
+def test_which_requests_are_calls(node, changed, status):
+    with Call(node, "KV/Put", changed) as call:
+        call.send(framed(PUT), ends=True)
+        assert call.status() == status
+
+
+def test_a_client_that_has_closed_its_half_gets_its_response(node):
+    with connect(node) as connection:
+        connection.sendall(
+            b'POST /v3/lease/keepalive HTTP/1.0\r\nContent-Length: 8\r\n\r\n{"ID":5}'
+        )
+        connection.shutdown(socket.SHUT_WR)
+        assert b'"ID":"5"' in until_closed(connection)
+
+
+@pytest.mark.slow
+def test_a_stop_is_announced_and_calls_finish(tmp_path):
+    with (
+        member(tmp_path) as node,
+        Call(node, "KV/Put") as idle,
+        Call(node, "KV/Put") as unfinished,
+        Client(node.client) as client,
+    ):
+        idle.send(framed(PUT), ends=True)
+        assert idle.status() == "0 OK"
+        health = client.channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", timeout=PATIENCE)
+        assert next(health) == SERVING
+        node.process.terminate()
+        goodbye = idle.next(events.ConnectionTerminated)
+        unfinished.send(framed(PUT), ends=True)
+        assert (goodbye.error_code, goodbye.last_stream_id) == (0, 1)
+        assert next(health) == NOT_SERVING
+        # h2 takes no frame after GOAWAY. These are the type, the flags and the stream of trailers.
+        assert b"\1\5\0\0\0\1" in until_closed(unfinished.socket)
+        node.process.wait(PATIENCE)
+
+
+@pytest.mark.slow
+def test_a_member_that_waits_for_its_majority(tmp_path):
+    cluster = Cluster(IONIAN, tmp_path, 2)
+    first, second = cluster.nodes
+    with ExitStack() as opened, Client(first.client) as client:
+        opened.push(cluster)
+        cluster.start(first)
+        until(first.status)
+        with Call(first, "KV/Put") as call:
+            call.send(framed(PUT), ends=True)
+            until(lambda: first.metric(CALLS) == 1)
+            call.h2.reset_stream(1)
+            call.send(b"")
+            until(lambda: first.metric(CALLS) == 0)
+        assert first.metric("grpc_server_handled_total", grpc_code="Canceled") == 1
+        assert client.channel.unary_unary("/grpc.health.v1.Health/Check")(b"") == NOT_SERVING
+        health = client.channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", timeout=PATIENCE)
+        assert next(health) == NOT_SERVING
+        cluster.start(second)
+        assert next(health) == SERVING
+        assert not client.Range(key=b"a").kvs
+
+
+BOTH_FAMILIES = """
+import socket, sys, pathlib
+from benchmarks.serve.clusters import IONIAN, Cluster
+urls = "http://0.0.0.0:1,http://[::]:2,http://0.0.0.0:3,http://[::]:3"
+with Cluster(IONIAN, pathlib.Path(sys.argv[1]), 1, "--insecure", f"--listen-client-urls={urls}"):
+    for host in ("127.0.0.1", "::1"):
+        for port in (1, 2, 3):
+            socket.create_connection((host, port)).close()
+"""
+
+
+@pytest.mark.slow
+def test_a_wildcard_stands_for_both_families(tmp_path):
+    probe = [*ISOLATED, "grep", "-q", "lo", "/proc/net/if_inet6"]
+    if not shutil.which("unshare") or subprocess.call(probe):
+        pytest.skip("it needs a network namespace of its own, with IPv6")
+    command = [*ISOLATED, sys.executable, "-c", BOTH_FAMILIES, tmp_path]
+    assert subprocess.call(command, env=environment(), timeout=PATIENCE) == 0
 
 
 @pytest.mark.slow
@@ -261,12 +308,29 @@ def test_clients_that_stop_halfway_are_dropped(hasty):
     head = b"POST /v3/kv/put HTTP/1.1\r\nHost: member\r\nContent-Length: 2\r\n\r\n"
     with ExitStack() as opened:
         connections = []
-        for sent in (b"", head[:30], head + b"{", head + b"{}"):  # the last one is only idle
+        whole = head + b"{}"  # after it, the connection is only idle
+        unwanted = head.replace(b"/v3/kv/put", b"/")
+        for sent in (
+            b"",
+            b"PRI *",
+            PREFACE,
+            head[:30],
+            head + b"{",
+            whole,
+            whole + head[:30],
+            unwanted,
+        ):
             connections.append(opened.enter_context(connect(hasty)))
             connections[-1].sendall(sent)
         silent = opened.enter_context(Call(hasty, "KV/Put"))
         halfway = opened.enter_context(Call(hasty, "Watch/Watch"))
         halfway.send(framed(WATCH)[:-1])
+        torn = opened.enter_context(Call(hasty, "Watch/Watch"))
+        torn.socket.sendall(b"\0\0\1\1\0\0\0\0\3\x83")  # headers without their end
+        idle = opened.enter_context(Call(hasty, "KV/Put"))
+        idle.send(framed(PUT), ends=True)
+        assert torn.status() is None
+        assert idle.next(events.ConnectionTerminated).error_code == 0
         assert halfway.status() == "4 ionian: the request did not arrive within 2 s"
         assert silent.status() != "0 OK"
         for connection in connections:
@@ -289,7 +353,11 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
         with Call(hasty, "KV/Range") as unread:
             unread.send(framed(pb.RangeRequest(key=b"a").SerializeToString()), ends=True)
             assert unread.status() is None
-        time.sleep(4)
+        with connect(hasty) as unread:
+            head = b"POST /v3/kv/range HTTP/1.1\r\nHost: member\r\nContent-Length: 14\r\n\r\n"
+            unread.sendall(200 * (head + b'{"key":"YQ=="}'))
+            time.sleep(4)
+            assert until_closed(unread).count(b"200 OK") < 200
         assert hasty.metric(WATCHERS) == 3
         client.Put(key=b"b")
         assert idle.events(1)

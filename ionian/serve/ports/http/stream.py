@@ -135,12 +135,15 @@ class Stream:
             if message["type"] == "http.response.start":
                 self._start = message
                 self._has_trailers = message.get("trailers", False)
-            elif message["type"] == "http.response.trailers":
+                return
+            if message["type"] == "http.response.trailers":
                 self._h2.send_trailers(self._number, message["headers"])
             else:
                 self._send_body(message)
-                if self._h2.queued_body_size() > _QUEUED_BYTES:
-                    await self._drain()
+                if self._has_trailers and not message.get("more_body"):
+                    return  # later trailers would have to wait for the window again
+            if self._h2.queued_body_size() > _QUEUED_BYTES:
+                await self._drain()
         except ngh2.NGH2Error:
             raise ConnectionResetError from None
 
