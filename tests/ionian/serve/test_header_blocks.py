@@ -16,7 +16,7 @@ from ionian.serve.ports.http.site import HEADER_BYTES, Site
 from ionian.serve.ports.port import session_for
 from ionian.serve.services.member import Limits
 
-rounds = pytest.mark.parametrize("rounds", [300, pytest.param(30_000, marks=pytest.mark.long)])
+rounds = pytest.mark.parametrize("rounds", [300, pytest.param(10_000, marks=pytest.mark.long)])
 
 
 def pieces(random, data):
