@@ -120,8 +120,11 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             if folders.setdefault(node, folder) != folder:
                 folders[node] = DISPUTED
         addresses = other.addresses | self.addresses
-        if other.node in other.addresses:  # a node knows its own address best
-            addresses[other.node] = other.addresses[other.node]
+        # A node knows its own address best. That spreads with the first news of its folder, and
+        # replaces what somebody has typed before the node ran.
+        for node, address in other.addresses.items():
+            if node == other.node or (node in other.folders and node not in self.folders):
+                addresses[node] = address
         moves = dict(self.moves)
         for node, move in other.moves.items():
             if node not in moves or move.stamp > moves[node].stamp:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 import ssl
+from contextlib import suppress
 from dataclasses import dataclass
 from os import PathLike
 from pathlib import Path
@@ -13,6 +15,7 @@ from impl.runtime.tasks import begin_in_thread, logger
 
 _PATIENCE = 1.0
 """Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
+_PEM = re.compile(rb"CERTIFICATE-----([^-]+)-----END")
 
 
 @dataclass(frozen=True)
@@ -56,10 +59,13 @@ class Certificates:
         return self._contexts
 
     def accepts_clients_of(self, other: Certificates) -> bool:
-        """Whether this authority is the other one, or has signed it."""
+        """Whether this authority accepts a certificate that the other one accepts."""
         ours, theirs = self._contexts.server, other._contexts.server
-        if set(ours.get_ca_certs(binary_form=True)) & set(theirs.get_ca_certs(binary_form=True)):
+        if _listed(self._tls) & _listed(other._tls):
             return True
+        for holder in (self._tls, other._tls):  # two different files may have one key
+            if _accepts(ours, holder) and _accepts(theirs, holder):
+                return True
         subjects = [authority["subject"] for authority in ours.get_ca_certs()]
         signed = [each for each in theirs.get_ca_certs() if each["issuer"] != each["subject"]]
         return any(authority["issuer"] in subjects for authority in signed)
@@ -82,6 +88,28 @@ class Certificates:
             logger.warning("%s; the earlier files stay in use", error)
         else:
             self._version = version
+
+
+def _listed(tls: TLS) -> set[bytes]:
+    """All certificates of the authority. `get_ca_certs` omits those that cannot sign others."""
+    return {b"".join(found.split()) for found in _PEM.findall(Path(tls.authority).read_bytes())}
+
+
+def _accepts(server: ssl.SSLContext, holder: TLS) -> bool:
+    """Whether the holder of a certificate passes a handshake in memory."""
+    client = _context(holder, ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+    client.check_hostname = False
+    client.verify_mode = ssl.CERT_NONE
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
+    dialing = client.wrap_bio(to_client, to_server)
+    accepting = server.wrap_bio(to_server, to_client, server_side=True)
+    try:
+        for end in 3 * [dialing, accepting]:  # the server may ask for another first message
+            with suppress(ssl.SSLWantReadError):
+                end.do_handshake()
+    except ssl.SSLError:
+        return False
+    return True
 
 
 def _load(tls: TLS) -> Contexts:

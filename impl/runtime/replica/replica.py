@@ -376,7 +376,10 @@ class Replica(Generic[M]):
             fix = f"choose a new id, or call move_member({node}, {address!r})"
             raise ValueError(f"node {node} is a member at another address; {fix}")
         roster = replace(roster, addresses=roster.addresses | {node: address})
-        if dialed not in ("", address) and driver.hearing.problem(node):
+        # A peer keeps the address that it has heard first, even if this node knows better by now.
+        peers = [met for met in driver.admission.met.values() if node not in met.given]
+        is_misheard = any(met.address(node) not in ("", address) for met in peers)
+        if is_misheard or (dialed not in ("", address) and driver.hearing.problem(node)):
             roster = roster.moved(node, address, system().microseconds())
         driver.admission.update(roster)
 

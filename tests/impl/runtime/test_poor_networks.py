@@ -235,3 +235,49 @@ async def test_a_corrected_address_of_a_new_node_reaches_the_leader(virtual):
     await virtual[2].add_member(4, "node-4:7000", learner=True)
     await asyncio.sleep(0.1)
     assert [virtual.status(n).members[4] for n in (1, 2, 3)] == ["node-4:7000"] * 3
+
+
+@pytest.mark.parametrize("starts_at", range(4))
+@pytest.mark.parametrize("second_caller", [1, 2])
+@in_virtual_time
+async def test_a_mistyped_member_is_removed_and_added_again(virtual, starts_at, second_caller):
+    """A new node dials only the founders, so it never tells this leader its address itself."""
+    await virtual.found(2)
+    virtual.nodes.members.append(virtual.nodes.new())
+    await virtual.start(3)
+    await virtual[1].add_member(3, "node-3:7000")
+    await virtual[1].transfer_leadership(3)
+    prepare_a_node_that_knows_only_node_2(virtual)
+    steps = [
+        lambda: virtual[2].add_member(4, "node-4:7999", learner=True),
+        lambda: virtual[2].remove_member(4),
+        lambda: virtual[second_caller].add_member(4, "node-4:7000", learner=True),
+    ]
+    steps.insert(starts_at, lambda: virtual.start(4))
+    for step in steps:
+        await step()
+        await asyncio.sleep(2)
+    assert await virtual[4].submit("joined", timeout=10) == 1
+
+
+@in_virtual_time
+async def test_a_node_that_was_down_forgets_a_mistyped_address(virtual):
+    await virtual.found()
+    prepare_a_node_that_knows_only_node_2(virtual)
+    await virtual[2].add_member(4, "node-4:7999", learner=True)
+    await virtual[2].remove_member(4)
+    virtual.kill(3)
+    await virtual.start(4)
+    await asyncio.sleep(2)
+    virtual.kill(2, 4)
+    await virtual.start(2)
+    await virtual[2].add_member(4, "node-4:7000", learner=True)
+    await virtual.start(3)
+    await virtual[3].read(lambda _: None)
+    assert virtual.status(3).members[4] == "node-4:7000"
+
+
+def prepare_a_node_that_knows_only_node_2(virtual):
+    new = virtual.nodes.new()
+    new.members = {node: new.members[node] for node in (2, 4)}
+    virtual.nodes.members.append(new)
