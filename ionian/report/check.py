@@ -22,7 +22,7 @@ from ionian.report.terminal import TextConsole
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.lanes import diagram, for_ever
-from model_check.behaviour.progress import live
+from model_check.behaviour.progress import announced, live
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, Judged
 from model_check.behaviour.wording import counted, duration, in_bytes, number, summary_of
@@ -286,7 +286,9 @@ def _print_audit(out: Console, result: Result | Simulation) -> None:
 def print_warnings(out: Console, result: Figures) -> None:
     """Print the warnings of a search or of random walks."""
     for warning in result.warnings:
-        put(out, f"warning: {warning}", 0, style="yellow")
+        is_on_screen = out.is_terminal and console(stderr=True).is_terminal and warning in announced
+        if not is_on_screen:
+            put(out, f"warning: {warning}", 0, style="yellow")
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:

@@ -56,6 +56,16 @@ class _EarlyVerdict:
 
 
 _verdicts: list[_EarlyVerdict] = []
+_consoles: list[Console] = []
+announced: set[str] = set()
+"""The warnings that the latest `live` has printed."""
+
+
+def announce(warning: str) -> None:
+    """Print a warning now, if a command shows progress. It is about work that may take long."""
+    if _consoles and warning not in announced:
+        announced.add(warning)
+        _consoles[-1].print(f"warning: {warning}", style="yellow", markup=False, highlight=False)
 
 
 def verdict_is_known(verdict: str, subject: str) -> None:
@@ -100,11 +110,14 @@ def live(
     with doing(task):
         show.start()
         _verdicts.append(early)
+        _consoles.append(out)
+        announced.clear()
         try:
             yield update
         finally:
             over.set()
             _verdicts.pop()
+            _consoles.pop()
             show.join()
 
 

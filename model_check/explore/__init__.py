@@ -39,6 +39,7 @@ Also in this folder:
 
 - `plan.py`: chooses the options of a search, before `check.py` runs it.
 - `result.py`: what `check` returns.
+- `spelling/`: rewrites the uses of large sets, so that they keep the compiler and the reductions.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
 - `ladder.py`, `thorough.py`: the scopes that a spec declares for its rules, and the check of all of
   them.

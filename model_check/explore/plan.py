@@ -9,16 +9,18 @@ from dataclasses import dataclass, replace
 
 from model_check.behaviour.edge import depends_on_names
 from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.history import unread_history, without_history
+from model_check.behaviour.history import unread_history
 from model_check.behaviour.verdict import check_names, properties_of
 from model_check.explore.audit.reference import is_affordable
-from model_check.explore.contract import Options
+from model_check.explore.contract import Options, Save
 from model_check.explore.liveness.check import wanted
 from model_check.explore.reduction.covering import obstacle
-from model_check.explore.reduction.locality import NotLocal
+from model_check.explore.reduction.locality import NotLocal, Unsuited
+from model_check.explore.reduction.message_sets import hindrances, received_sets
 from model_check.explore.reduction.messages import message_sets
+from model_check.explore.spelling.steps import respelled, searched
 from spec.language import IonianError, Protocol, ir
-from spec.language.errors import short_path
+from spec.language.errors import is_shipped, short_path
 
 ENGINES = ("native", "interpreter")
 
@@ -50,17 +52,22 @@ def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") 
         )
     ignored = unread_history(protocol.ir, *_evaluated(protocol, options))
     options = replace(options, ignored=ignored, audit=is_affordable(protocol, options))
+    options = replace(options, as_written=_is_as_written(options.save))
+    if options.eager:
+        warnings += _lost_sets(protocol, options)
     no_boxes = ""
     if options.boxes:
-        options, no_boxes = _boxes_if_possible(protocol, options, gave_up)
+        options, no_boxes = _boxes_if_possible(protocol, options, gave_up, warnings)
     if options.cover and not options.boxes and (reason := obstacle(options, on)):
         options = replace(options, cover=False)
         warnings.append(f"no covering, so more states: {reason}")
     return Plan(options, tuple(warnings), no_boxes)
 
 
-def _boxes_if_possible(protocol: Protocol, options: Options, gave_up: str) -> tuple[Options, str]:
-    """The options with boxes; or without them, and the reason."""
+def _boxes_if_possible(
+    protocol: Protocol, options: Options, gave_up: str, warnings: list[str]
+) -> tuple[Options, str]:
+    """The options with boxes; or without them, and the reason. It may add to `warnings`."""
     save, without = options.save, replace(options, boxes=False)
     if options.engine != "native":
         return without, "only the native engine has them"
@@ -68,14 +75,55 @@ def _boxes_if_possible(protocol: Protocol, options: Options, gave_up: str) -> tu
 
     inner = journal.for_states(save) if save else None
     if gave_up:
+        if not is_shipped(protocol.ir.place.file):
+            warnings.append(f"the search begins again without boxes, which is slower: {gave_up}")
         return replace(without, save=inner), gave_up
     if save and save.resume and inner and inner.about.exists():
         return replace(without, save=inner), "the saved search has none"
     try:
-        premise.locality_of(without_history(protocol, options.ignored), options)
+        premise.locality_of(searched(protocol, options), options)
     except NotLocal as reason:
+        if isinstance(reason, Unsuited) and not is_shipped(reason.place.file):
+            found = f"no boxes, so the search may take far longer: {reason}"
+            warnings.append(_advice(reason.place, found, reason.instead))
         return without, str(reason)
     return options, ""
+
+
+def _is_as_written(save: Save | None) -> bool:
+    if save is None or not save.resume:
+        return False
+    from model_check.explore.native.storing import saved  # noqa: PLC0415  # it loads LLVM
+
+    return saved.is_as_written(save)
+
+
+def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
+    """A warning for each set of messages that the user's lines keep from being reduced.
+
+    Raises IonianError if no set is left.
+    """
+    if not options.as_written:
+        protocol = respelled(protocol, options.cover)
+    causes, warnings = list(hindrances(protocol.ir, options)), []
+    for name in sorted(received_sets(protocol.ir)):
+        own = [cause for cause in causes if cause.variable == name]
+        if own and not any(is_shipped(cause.place.file) for cause in own):
+            found = f"`{name}` is not reduced, so the search may take far longer: {own[0].found}"
+            warnings.append(_advice(own[0].place, found, own[0].instead))
+    if not message_sets(protocol, options):
+        raise IonianError(
+            f"--eager drops dead messages, but {protocol.ir.name} has no set of messages."
+            " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
+            " In a set of messages, steps only add members (`self.sent |= {m}`), "
+            "and only receive them (`require(m in self.sent)`)."
+            " No constraint reads it, and no further message can mend a violated property."
+        )
+    return warnings
+
+
+def _advice(place: ir.Place, found: str, instead: str) -> str:
+    return f"{short_path(place.file)}:{place.line}: {found}. Instead, {instead}."
 
 
 def _evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Refinement]:
@@ -95,9 +143,7 @@ def _evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Re
 
 
 def _check_options(protocol: Protocol, options: Options) -> None:
-    """Reject an unknown engine, a limit below 1, and `eager` with a depth limit or with a protocol
-    that has no message sets.
-    """
+    """Reject an unknown engine, a limit below 1, and `eager` with a depth limit or deadlocks."""
     check_names("engine", (options.engine,), ENGINES)
     workers, max_depth, max_memory = options.workers, options.max_depth, options.max_memory
     if (
@@ -122,12 +168,4 @@ def _check_options(protocol: Protocol, options: Options) -> None:
         raise IonianError(
             "--eager would hide deadlocks: it sends every message at once, also one for which a "
             "node may wait in vain. Add --no-eager."
-        )
-    if options.eager and not message_sets(protocol, options):
-        raise IonianError(
-            f"--eager drops dead messages, but {protocol.ir.name} has no set of messages."
-            " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
-            " In a set of messages, steps only add members (`self.sent |= {m}`), "
-            "and only receive them (`require(m in self.sent)`)."
-            " No property or constraint of the search reads it."
         )

@@ -24,6 +24,7 @@ from model_check.explore.liveness.graph import temporal
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from model_check.explore.search_caveats import UNAUDITED
+from model_check.explore.spelling.steps import respelled
 from spec.language import IonianError, Protocol
 
 _SECOND_OPINION = 20_000
@@ -166,7 +167,7 @@ def simulate(
 
 
 def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
-    met = interruptible(lambda: _walk(engine)(protocol, task), Walked())
+    met = interruptible(lambda: _walk(engine)(respelled(protocol), task), Walked())
     result = Simulation(
         **vars(met),
         origin=Origin.of(protocol),

@@ -48,6 +48,11 @@ class ScopeError(IonianError):
     """A scope that does not fit the spec (unknown sort, a size below one, too large)."""
 
 
+def is_shipped(file: str) -> bool:
+    """Whether a file is one of Ionian's own specs or proofs. What the parser makes has no file."""
+    return not file or any(Path(file).is_relative_to(_INSTALLED / f) for f in ("spec", "proofs"))
+
+
 def short_path(file: str) -> str:
     """A file as a message shows it: relative to the current folder or to Ionian's own, as in
     `spec/raft.py`.

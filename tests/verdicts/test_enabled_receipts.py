@@ -27,6 +27,7 @@ def test_eager_hides_no_state_in_which_a_receipt_is_disabled(ionian, changed):
 @pytest.mark.parametrize("mark", ["invariant", "witness", "constraint"])
 def test_a_set_that_a_property_asks_about_is_not_one_of_messages(mark, changed):
     options = Options(eager=True, constraints=("served",))
-    for body, sets in (("return True", {"echoes"}), (RARELY_WAITS, set())):
+    hidden = RARELY_WAITS.replace("enabled", "not enabled") if mark == "witness" else RARELY_WAITS
+    for body, sets in (("return True", {"echoes"}), (hidden, set())):
         path = changed("rare_stutter.py", LATE, SEND + method("served", body, mark))
         assert message_sets(find_protocol(str(path))(), options) == sets

@@ -15,6 +15,7 @@ from model_check.explore.native.searching.engine import generating
 from model_check.explore.native.searching.explorer import Explorer
 from model_check.explore.native.searching.on_disk import SavedExplorer
 from model_check.explore.reduction.locality import NotLocal
+from model_check.explore.spelling.steps import respelled
 from spec.language import Protocol, State
 
 
@@ -54,6 +55,7 @@ def source(
     with generating():
         cover = cover or boxes
         options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
+        protocol = respelled(protocol, cover)
         if boxes:
             with suppress(NotLocal):
                 return BoxProgram(Layout(protocol), options).source

@@ -12,7 +12,6 @@ from functools import partial
 from typing import Any
 
 from model_check.behaviour.extras import install_command
-from model_check.behaviour.history import without_history
 from model_check.behaviour.progress import doing
 from model_check.behaviour.specs import SHIPPED, find_protocol
 from model_check.behaviour.trace import Origin
@@ -21,6 +20,7 @@ from model_check.explore.contract import Options, Outcome, Stopped, WorkerLost
 from model_check.explore.parts.boxes import BoxPart, explore_boxes
 from model_check.explore.parts.part import Part
 from model_check.explore.parts.search import PATIENCE, PartsSearch
+from model_check.explore.spelling.steps import searched
 from spec.language import IonianError, Protocol
 
 os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
@@ -62,7 +62,7 @@ class _Worker:
             options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours)
         )
         self.part = (BoxPart if options.boxes else Part)(
-            without_history(find_protocol(spec)(**settings), options.ignored), options, number, size
+            searched(find_protocol(spec)(**settings), options), options, number, size
         )
 
     def call(self, method: str, *arguments: Any) -> Any:

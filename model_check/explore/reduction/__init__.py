@@ -6,7 +6,7 @@ It is for protocols whose messages are sets that only grow. Raft has four such s
 **Sending first** (`messages.py`). Take two states that differ only in messages. The one with more
 can do everything that the other can. So a step that only adds messages is taken first, and the
 state's other steps are taken after it. Nothing is lost. The IR shows which sets qualify: steps only
-add to them, and nothing reads them but `require(m in self.messages)`, no property either. (A
+add to them, and nothing reads them but `require(m in self.messages)` and some properties. (A
 stubborn set of one step, by simulation instead of commutation: Valmari, "Stubborn sets for reduced
 state space generation", 1991; Abdulla and others, "Well-structured transition systems", 1996, for
 the order.)
@@ -33,6 +33,10 @@ states that differ only in dead messages have the same future, so one of them st
 one differs only by having more messages. It also accepts guards that ask for messages in other ways
 (`monotone.py`); a leading `any(...)` counts as a receipt. Its tables of dead messages are cached
 (`cached_tables.py`).
+
+**Properties over messages** keep all this if more messages cannot mend a violation (`findings.py`).
+Further tables keep a message alive while a property may need it (`watching.py`). `message_sets.py`
+names the lines that cost a set its reductions.
 
 **Boxes** build on covering (`../native/boxes/`). `locality.py` finds whether a spec allows them.
 

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 
 from model_check.explore.reduction.monotone import ranges_over, reads
 from spec.language import IonianError, ir
+from spec.language.errors import is_shipped
 from spec.language.types import KeyType
 
 Term = tuple[str, ...]
@@ -24,6 +25,14 @@ _ACCESSES = (ir.Read, ir.Store, ir.Insert, ir.Remove)
 
 class NotLocal(IonianError):
     """Boxes do not suit a search, so it goes state by state. The text is the reason."""
+
+
+class Unsuited(NotLocal):
+    """One place of the spec is the reason. `instead` says what to write there."""
+
+    def __init__(self, reason: str, place: ir.Place, instead: str) -> None:
+        super().__init__(reason)
+        self.place, self.instead = place, instead
 
 
 @dataclass(frozen=True)
@@ -50,6 +59,7 @@ class Reach:
     nodes: int | None
     is_narrow: bool
     """Whether each conjunct reads either one node or the shared variables."""
+    reads_messages: bool = False
 
 
 class Locality:
@@ -89,6 +99,7 @@ class Locality:
             reads_shared=bool(self.shared & read),
             nodes=None if is_open else max(len(terms - {_SHARED}) for terms in conjuncts),
             is_narrow=not is_open and all(len(terms) <= 1 for terms in conjuncts),
+            reads_messages=bool(self.sent & read),
         )
 
     def reach_of_mapping(self, mapping: ir.Refinement) -> Reach:
@@ -101,12 +112,16 @@ class Locality:
         uses = list(self._uses((*action.parameters, *action.body), names))
         changed = {use.node for use in uses if use.writes}
         if len(changed) > 1 or ANY_NODE in changed:
-            raise NotLocal(f"`{action.name}` may change several nodes")
+            place = _own_place(action, [use.place for use in uses if use.writes])
+            instead = "change one node that a parameter names, and send the others a message"
+            raise Unsuited(f"`{action.name}` may change several nodes", place, instead)
         owner = min(changed or {use.node for use in uses} - {ANY_NODE}, default=None)
         foreign = frozenset(use.variable for use in uses if use.node != owner)
         owned = Owned(action, owner, self._receives(action), foreign)
         if foreign and owned.receives:
-            raise NotLocal(f"`{action.name}` reads both a message and another node")
+            place = _own_place(action, [use.place for use in uses if use.node != owner])
+            instead = "put what the receiver needs into the message, or into its own variables"
+            raise Unsuited(f"`{action.name}` reads both a message and another node", place, instead)
         return self._with_relaxed(owned, names) if foreign and owner else owned
 
     def _with_relaxed(self, owned: Owned, names: Names) -> Owned:
@@ -131,7 +146,9 @@ class Locality:
         name = found[0].variable
         is_parameter = any(ranges_over(p, name) for p in action.parameters)
         if found[1:] or not (is_parameter or any(_asks_for_one(s, name) for s in action.body)):
-            raise NotLocal(f"`{action.name}` may need several messages at once")
+            place = _own_place(action, [read.place for read in found])
+            instead = "receive one message in each step, and note it in a variable of the node"
+            raise Unsuited(f"`{action.name}` may need several messages at once", place, instead)
         return True
 
     def _uses(self, parts: Iterable[object], names: Names) -> Iterator[_Use]:
@@ -139,7 +156,7 @@ class Locality:
         for item in (x for part in parts for x in ir.walk(part, into_helpers=False)):
             if isinstance(item, _ACCESSES) and item.variable in self.local:
                 node = _term(item.keys[0], names) if item.keys else ANY_NODE
-                yield _Use(item.variable, node, not isinstance(item, ir.Read))
+                yield _Use(item.variable, node, not isinstance(item, ir.Read), item.place)
             elif isinstance(item, ir.Call | ir.Perform):
                 body = (item.helper.body,) if isinstance(item, ir.Call) else item.procedure.body
                 yield from self._uses(body, _within(body, _passed(item, names)))
@@ -179,6 +196,12 @@ class _Use:
     variable: str
     node: Term
     writes: bool
+    place: ir.Place
+
+
+def _own_place(action: ir.Action, places: Sequence[ir.Place]) -> ir.Place:
+    """Among some places in an action, one that the user can change."""
+    return next((place for place in places if not is_shipped(place.file)), action.place)
 
 
 def _term(e: ir.Expr, names: Names) -> Term:

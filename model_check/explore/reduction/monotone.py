@@ -9,11 +9,19 @@ from __future__ import annotations
 from dataclasses import replace
 
 from spec.language import ir
+from spec.language.types import SetType
 
 
 def reads(*nodes: object) -> set[str]:
     """The variables that some nodes read, helpers included."""
     return {node.variable for node in ir.walk_all(nodes) if isinstance(node, ir.Read)}
+
+
+def growing_sets(spec: ir.ProtocolIR) -> frozenset[str]:
+    """The set variables to which steps only add."""
+    nodes = ir.walk_all(spec.actions)
+    changed = {node.variable for node in nodes if isinstance(node, ir.Store | ir.Remove)}
+    return frozenset(v.name for v in spec.variables if isinstance(v.type, SetType)) - changed
 
 
 def other_reads(statements: tuple[ir.Statement, ...]) -> set[str]:

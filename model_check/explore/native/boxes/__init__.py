@@ -12,7 +12,7 @@ steps. Only the other steps, the *exits*, make new boxes.
 **The premise** follows from the IR (`../../reduction/locality.py`, `premise.py`). Each action
 changes at most one node, and needs at most one message. The messages are those of covering
 (`../../reduction/covering.py`): a state with more of them can do all that a state with fewer can,
-and no property reads them.
+and violates as much. A property that reads messages gets all those of the box.
 
 **Why HOLDS is true.** Call a state *held* if a state of an expanded box covers a renaming of it,
 directly or through a chain of covers. A cover takes each step of the covered state, or the step

@@ -16,6 +16,7 @@ from model_check.explore.native.generating.signatures import members_of
 from model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
 from model_check.explore.reduction.locality import Locality, Term
 from model_check.explore.reduction.monotone import reads
+from model_check.explore.reduction.watching import NODE, Watch
 from spec.language.types import BOOL, RecordType
 
 _MOST_KINDS = 62
@@ -57,8 +58,9 @@ def write_fates(writer: Writer, locality: Locality, receipts: Receipts) -> None:
         fate = _Fate(writer, name, {})
         with fate.translator.over(members_of(writer.layout.slots[name])):
             writer.line(f"x = {fate.translator.names['x']}")
-            for receipt, owned in zip(group, readers, strict=True):
-                fate.write_for(receipt, offset, locality, owned.owner)
+            for number, receipt in enumerate(group):
+                owner = NODE if isinstance(receipt, Watch) else readers[number].owner
+                fate.write_for(receipt, offset, locality, owner)
                 offset += len(receipt.answers) + len(receipt.table)
             writer.line("return k")
     writer.line("return -1")

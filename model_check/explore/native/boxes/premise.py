@@ -9,7 +9,7 @@ from model_check.explore.cost import is_costly
 from model_check.explore.native.boxes.kernel.records import MOST_NODES, MOST_WORDS
 from model_check.explore.native.generating.layout import Layout
 from model_check.explore.native.generating.symmetry import symmetric_sorts
-from model_check.explore.reduction.locality import Locality, NotLocal
+from model_check.explore.reduction.locality import Locality, NotLocal, Unsuited
 from model_check.explore.reduction.messages import message_sets
 from spec.language import Protocol, ir
 
@@ -27,7 +27,9 @@ def locality_of(protocol: Protocol, options: Options) -> Locality:
         raise NotLocal(f"boxes need 2 to {MOST_NODES} nodes")
     for slot in layout.tagged:
         if slot.variable.name not in locality.sent:
-            raise NotLocal(f"`{slot.variable.name}` is a large set, but not one of messages")
+            found = f"`{slot.variable.name}` is a large set, but not one of messages"
+            instead = "give its members fewer fields, or keep them in a map from nodes"
+            raise Unsuited(found, slot.variable.place, instead)
     leaving = sum(map(ir.may_leave_scope, spec.actions))
     if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MOST_FLAGS:
         raise NotLocal("the spec has too many actions and witnesses")

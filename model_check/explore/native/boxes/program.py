@@ -47,6 +47,11 @@ class TestGroup:
         return sum({member.flag for member in self.members})
 
     @property
+    def reads_messages(self) -> bool:
+        """Whether it needs the messages of the box."""
+        return any(member.reach.reads_messages for member in self.members)
+
+    @property
     def view(self) -> frozenset[str]:
         """The local variables that it reads."""
         return frozenset().union(*(member.reach.local for member in self.members))
@@ -173,7 +178,7 @@ class BoxProgram(Program):
             nodes = self.nodes if p.reach.nodes is None else min(p.reach.nodes, self.nodes)
             shared = p.reach.reads_shared
             # For several nodes, a common view would multiply the combinations.
-            key = (nodes, shared, p.reach.local if nodes > 1 else None)
+            key = (nodes, shared, p.reach.local if nodes > 1 else None, p.reach.reads_messages)
             groups.setdefault(key, TestGroup(nodes, shared, False)).members.append(p)
             if p.on_step and not p.reach.is_narrow:
                 # A conjunct without the moving node sees a stutter, unless it reads what is shared.

@@ -172,7 +172,10 @@ class Unfolding:
         for ends in itertools.islice(self._suspects(), _MOST_SUSPECTS):
             state = heap.state_of([shared, *ends], messages)
             if checks.state(state):
-                return self._taken(self._back(ends, 0))
+                for message in numbers_in(messages):
+                    if checks.state(heap.state_of([shared, *ends], messages & ~(1 << message))):
+                        messages &= ~(1 << message)
+                return self._taken(self._back(ends, messages))
             for step, after in successors(self.protocol, state):
                 if checks.step(state, after):
                     few = [0, *(1 << message for message in numbers_in(messages))]

@@ -228,13 +228,13 @@ class Heap:
 
         words[At.WIDE_STEP_FLAGS] = wide.flags
         words[At.TESTS] = self._new_lists(
-            (number, test.flags, view(test.view), test.nodes, test.reads_shared, test.on_step)
-            for number, test in enumerate(program.tests)
+            (number, t.flags, view(t.view), t.nodes, t.reads_shared, t.on_step, t.reads_messages)
+            for number, t in enumerate(program.tests)
         )
         joints = []
         for permit, owned in enumerate(program.locality.joint, 1):
             seen = view(owned.foreign)
-            is_enabled = (-program.joint_group(permit), DOUBT, seen, self.nodes, True, False)
+            is_enabled = (-program.joint_group(permit), DOUBT, seen, self.nodes, True, False, False)
             test = 0 if owned.owner else self.new_list(is_enabled)
             joints.append((permit, seen, owned.relaxed is not None, test))
         words[At.JOINTS] = self._new_lists(joints)

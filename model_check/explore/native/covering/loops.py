@@ -69,7 +69,7 @@ AHEAD = 32
 SIBLINGS = 64
 
 # Placeholders for the generated functions and constants.
-HEADER = 0
+HEADER = WATCHES = 0
 core_hash: Any = None
 shade: Any = None
 key_of: Any = None
@@ -209,6 +209,11 @@ def may_stutter(kept, at, tail, notes, seen):
     """Whether a step that keeps the core is free of errors and violations."""
     good = check_step(kept, at, tail, kept, at, tail, notes, seen) == NONE
     return good and notes[UNDEFINED] == 0
+
+
+def is_good(kept, at, tail, notes, seen):
+    """Whether a saturated state is free of errors and violations."""
+    return check_state(kept, at, tail, notes, seen) == NONE and notes[UNDEFINED] == 0
 
 
 def offset_for(place, mark):
@@ -375,6 +380,11 @@ def admit(
             tail = saturate(
                 kept, at, tail, sent, sent_at, sent_marks, sent_meta, notes, unused, sends, seen
             )
+            if WATCHES and not is_good(kept, at, tail, notes, seen):
+                # Ordinary steps then send the messages, so that the path has them.
+                tail = cand_at[k + 1] - start - FIXED_WORDS
+                copy_words(kept, at, cand, start, FIXED_WORDS + tail)
+                shade(kept, at, notes)
         notes[UNDEFINED] = 0
         tail, _ = forget(kept, at, tail, np.uint64(0), notes)
         fates[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)

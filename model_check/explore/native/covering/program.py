@@ -33,6 +33,7 @@ class CoveringProgram(Program):
     def _actions(self, fairness: Fairness | None) -> None:
         self.shadows = Shadows(self.writer, self.reduction)
         self.writer.lines.append(f"HEADER = {self.shadows.header}")
+        self.writer.lines.append(f"WATCHES = {int(bool(self.reduction.watchers))}")
         write_actions(self.writer, "", fairness, partial(CoveringAction, self.shadows))
 
     def _reductions(self, symmetry: bool) -> None:

@@ -192,6 +192,9 @@ class ActionTranslator(Translator):
         if _writes(s):
             self._copy()
         with self.over((s.binder,)):
+            if any(self.layout.slots[name].form == "tail" for name in ir.written(s)):
+                is_full = f"c + {self.layout.fixed_words + SLACK} + m >= C.size"
+                self.writer.when(is_full, f"notes[{FULL}] = 1", "return")
             self._run(s.body)
 
     def _Perform(self, s: ir.Perform) -> None:

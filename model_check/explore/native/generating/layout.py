@@ -48,6 +48,7 @@ from spec.language.types import (
 )
 from spec.language.values import Map, sort_key
 
+SMALLER = "use fewer fields or several variables; or lower the scope"
 WORD_BITS = 63
 MASK_LIMIT = 63
 BITSET_LIMIT = 504
@@ -226,7 +227,12 @@ class Layout:
 
     def _place(self) -> None:
         shared: list[Slot] = []
-        for slot in map(self._slot, self.protocol.ir.variables):
+        for variable in self.protocol.ir.variables:
+            try:
+                slot = self._slot(variable)
+            except NotCompilable as error:
+                error.blame(variable.place, SMALLER)
+                raise
             if slot.form == "tail":
                 if len(self.tagged) == WORD_BITS - 1:
                     raise self._too_large(f"it has more than {WORD_BITS - 1} large sets")

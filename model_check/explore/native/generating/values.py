@@ -14,8 +14,9 @@ from model_check.explore.contract import NotCompilable
 from model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
 from model_check.explore.native.compiling.runtime import TAG_SHIFT
 from model_check.explore.native.generating.emitter import Row, Writer, bits, identifier, switch
-from model_check.explore.native.generating.layout import WORD_BITS, Slot
+from model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
 from model_check.explore.native.generating.rewrites import has_member
+from model_check.explore.spelling.copying import ReadBefore
 from spec.language import ir
 from spec.language.errors import short_path
 from spec.language.types import (
@@ -32,6 +33,8 @@ from spec.language.types import (
     WindowType,
 )
 
+_FOR_A_SET = "build no set: go through its members with `any`, `all` or `sum`"
+
 
 class Values:
     """Translates expressions without binders in one context: the rows of the states, and the names
@@ -40,7 +43,7 @@ class Values:
 
     def __init__(self, writer: Writer, now: Row, after: Row | None = None) -> None:
         self.writer, self.layout = writer, writer.layout
-        self.now, self.after = now, after
+        self.before, self.now, self.after = now, now, after
         self.names: dict[str, str] = {}
 
     # --- values
@@ -48,7 +51,11 @@ class Values:
     def value(self, e: ir.Expr) -> str:
         """Source of an expression's value. Truth values are Python bools, all others are codes."""
         method: Callable[[ir.Expr], str] = getattr(self, f"_{type(e).__name__}")
-        return method(e)
+        try:
+            return method(e)
+        except NotCompilable as error:
+            error.blame(e.place, _FOR_A_SET if isinstance(e.type, SetType) else SMALLER)
+            raise
 
     def atom(self, e: ir.Expr) -> str:
         """A new name for the value (or a constant), so that it is evaluated only once."""
@@ -440,6 +447,8 @@ class Values:
         source = self.entry(row, slot, [self.value(k) for k in e.keys])
         return f"({source} != 0)" if e.type == BOOL else source
 
+    _ReadBefore = _Read
+
     def _whole_map(self, row: Row, slot: Slot) -> str:
         """The code of a map variable as one value.
 
@@ -459,7 +468,7 @@ class Values:
         if e.primed:
             assert self.after is not None
             return self.after
-        return self.now
+        return self.before if isinstance(e, ReadBefore) else self.now
 
     def entry(self, row: Row, slot: Slot, keys: list[str]) -> str:
         """Source of the code in an entry of a map variable, or in a plain variable."""

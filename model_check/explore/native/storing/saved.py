@@ -175,7 +175,7 @@ class Checkpoints:
                 self._compare(_read(about), asked)
                 self._load()
             else:
-                _write(about, {**asked, "version": __version__})
+                _write(about, {**asked, "version": __version__, "respelled": True})
         except BaseException:
             self.lock.close()
             raise
@@ -297,6 +297,12 @@ def asked_of(save: Save) -> dict[str, Any]:
         return _read(save.about) or {}
     except OSError:
         return {}
+
+
+def is_as_written(save: Save) -> bool:
+    """Whether a folder has a search that needs `Options.as_written` to go on."""
+    asked = asked_of(save)
+    return bool(asked) and not asked.get("respelled")
 
 
 @contextmanager

@@ -10,7 +10,7 @@ from model_check.explore.contract import Options
 from model_check.explore.native.covering import shadows, waiting
 from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.reduction import messages
+from model_check.explore.reduction import message_sets
 from spec.language import Scope
 from spec.raft import Raft
 from tests.model_check.explore.covering.covering_specs import RECEIPT, letters, mismatch
@@ -96,7 +96,7 @@ def test_an_invariant_is_not_checked(load_spec, monkeypatch):
 
 
 def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
-    monkeypatch.setattr(messages, "other_reads", lambda statements: set())
+    monkeypatch.setattr(message_sets, "other_reads", lambda statements: set())
     shout = (
         "\n    @action\n    def shout(self, n: Node) -> None:\n"
         "        self.letters |= {Letter(self.now, n, True)}\n"

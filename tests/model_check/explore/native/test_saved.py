@@ -217,7 +217,13 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "cover",
     }
     # A search over boxes has a format of its own: see `boxes/test_division.py`.
-    assert {f.name for f in fields(Options)} == {*on_disk.DECIDING, "start", "boxes", *limits}
+    assert {f.name for f in fields(Options)} == {
+        *on_disk.DECIDING,
+        "start",
+        "boxes",
+        "as_written",
+        *limits,
+    }
     later = tuple(after for _, after in PAXOS.successors(PAXOS.initial_states()[0]))
     for name, options in {
         "deadlock": Options(deadlock=True),

@@ -44,6 +44,8 @@ def answer(H, question, first, second, third):
     notes[UNDEFINED] = notes[FULL] = 0
     if question == Question.STEPS:
         flags = take_steps(H, first, second, third, notes)
+    elif question == Question.TEST_WITH_MESSAGES:
+        flags = test_flags(first, second, H, Long.WHOLE, third, H, Long.WHOLE, third, notes)
     elif first >= 0:
         flags = test_flags(first, second, H, Short.ROW, 0, H, Short.AFTER, 0, notes)
     else:

@@ -5,7 +5,9 @@ nodes. The other nodes keep their samples. So the whole property is evaluated, a
 of the box. Only the absence of a flag is remembered, since a sample may be the cause of a flag.
 """
 
-from model_check.explore.native.boxes.kernel.heap import end_of, memo
+import numpy as np
+
+from model_check.explore.native.boxes.kernel.heap import add_bit, end_of, memo
 from model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,
@@ -15,6 +17,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Box,
     Closure,
     Item,
+    Long,
     Question,
     Short,
     Table,
@@ -28,7 +31,12 @@ from model_check.explore.native.boxes.kernel.values import (
     place_samples,
     views_of,
 )
-from model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit
+from model_check.explore.native.compiling.runtime import (
+    copy_words,
+    count_bits,
+    lowest_bit,
+    tail_insert,
+)
 
 
 def flags_of(H, box):
@@ -72,19 +80,22 @@ def run_test(H, test, box, mover, transitions):
         if mover >= 0:
             H[Short.CHOSEN + count] = transitions
             count += 1
-        absent = absent_flags(H, test, Short.CHOSEN, count)
+        absent = absent_flags(H, box, test, Short.CHOSEN, count)
         if wanted & ~H[absent] != 0:
             flags |= try_combinations(H, test, box, count, wanted)
             note_absent(H, absent, wanted, flags)
     return flags
 
 
-def absent_flags(H, test, values, count):
+def absent_flags(H, box, test, values, count):
     """Where to remember the flags that some views, or sets of views, do not cause."""
     reads_shared = H[test + Test.READS_SHARED]
     H[Short.KEY], H[Short.KEY + 1] = test, H[At.SHARED] if reads_shared else 0
     for i in range(count):
         H[Short.KEY + 2 + i] = H[values + i]
+    if H[test + Test.READS_MESSAGES]:
+        copy_words(H, Short.KEY + 2 + count, H, box + Box.MESSAGES, H[At.WIDTH])
+        return memo(H, Table.TESTED_NOW, 2 + count + H[At.WIDTH])
     return memo(H, Table.TESTED_NOW if reads_shared else Table.TESTED, 2 + count)
 
 
@@ -114,12 +125,28 @@ def try_combinations(H, test, box, count, wanted):
             members = H[Short.CHOSEN + i]
             H[picked + i] = H[members + rest % H[members + Item.COUNT]]
             rest //= H[members + Item.COUNT]
-        absent = absent_flags(H, test, picked, count)
+        absent = absent_flags(H, box, test, picked, count)
         if wanted & ~H[absent] != 0:
             found = evaluate(H, test, box, picked, wanted)
             note_absent(H, absent, wanted, found)
             flags |= found
     return flags
+
+
+def place_messages(H, box):
+    """Make `Long.WHOLE` the row `Short.ROW` with a box's messages. Returns its tail's length."""
+    copy_words(H, Long.WHOLE, H, Short.ROW, H[At.FIXED])
+    tail = 0
+    for j in range(H[At.WIDTH]):
+        bits = H[box + Box.MESSAGES + j]
+        while bits != 0:
+            word = H[Long.MESSAGES + (j << 6 | lowest_bit(bits))]
+            bits &= bits - 1
+            if word < 0:
+                add_bit(H, Long.WHOLE, ~word)
+            else:
+                tail, _ = tail_insert(H, Long.WHOLE + H[At.FIXED], tail, word, np.uint64(0))
+    return tail
 
 
 def evaluate(H, test, box, picked, wanted):
@@ -134,7 +161,11 @@ def evaluate(H, test, box, picked, wanted):
         place_local(H, Short.AFTER, H[transition + 1])
         if H[transition + 2] != 0:
             place(H, Short.AFTER, H[transition + 2], H[At.SHARED_MASK])
-    flags = ask(H, Question.TEST, H[test + Test.NUMBER], wanted, 0)
+    if H[test + Test.READS_MESSAGES]:
+        tail = place_messages(H, box)
+        flags = ask(H, Question.TEST_WITH_MESSAGES, H[test + Test.NUMBER], wanted, tail)
+    else:
+        flags = ask(H, Question.TEST, H[test + Test.NUMBER], wanted, 0)
     if flags & VIOLATION != 0 and H[Short.CULPRIT] == 0:
         H[Short.CULPRIT] = test
         copy_words(H, Short.CULPRIT + 1, H, picked, MOST_NODES)

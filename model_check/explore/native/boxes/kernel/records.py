@@ -31,7 +31,7 @@ class Trouble:
 class Question:
     """What the loops ask the program of the spec."""
 
-    STEPS, TEST, FATE, RENAME, KIND = range(5)
+    STEPS, TEST, FATE, RENAME, KIND, TEST_WITH_MESSAGES = range(6)
 
 
 class At:
@@ -92,7 +92,7 @@ class Long:
 
     MESSAGES, WORDS, LABEL, MEMBERS, ROOTS, VISIBLE, LABELS = range(_LONG, 8 * _LONG, _LONG)
     TARGETS, TRANSITIONS, MAPPED, WAYS, JOINT, NEXT, TIGHT = range(8 * _LONG, 15 * _LONG, _LONG)
-    SUCCESSORS, OFFSETS, FLAGS, CATALOGS, ZEROS, END = range(15 * _LONG, 21 * _LONG, _LONG)
+    SUCCESSORS, OFFSETS, FLAGS, CATALOGS, ZEROS, WHOLE, END = range(15 * _LONG, 22 * _LONG, _LONG)
 
 
 class Item:
@@ -167,7 +167,7 @@ class Closure:
 class Test:
     """Some properties. One conjunct reads the VIEW of NODES nodes, beside one that takes a step."""
 
-    NUMBER, FLAGS, VIEW, NODES, READS_SHARED, ON_STEP = range(6)
+    NUMBER, FLAGS, VIEW, NODES, READS_SHARED, ON_STEP, READS_MESSAGES = range(7)
 
 
 class Joint:
