@@ -24,6 +24,7 @@ Also in this folder:
   Their lemmas stand in `deployed/`.
 - `durable_raft.py`: the proof of Raft with disks, on which the proof of the code rests. Its lemmas
   stand in `durable/`.
+- `inherited.py`: gives these lemmas to a subclass of a shipped spec.
 - `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 - `catalogue.py`: what a page of lemmas says, here and in the browser.
 - `progress/`: why Paxos, Multi-Paxos and Raft make progress.

@@ -19,6 +19,12 @@ def majorities(size: int) -> tuple[frozenset[int], ...]:
     return tuple(frozenset(c) for c in itertools.combinations(range(size), size // 2 + 1))
 
 
+@cache
+def of_size(count: int) -> QuorumSystem:
+    """All sets of so many members."""
+    return cache(lambda size: tuple(map(frozenset, itertools.combinations(range(size), count))))
+
+
 def weighted(weights: Iterable[int]) -> QuorumSystem:
     """Minimal sets whose weight exceeds half of the total (Gifford, Weighted Voting, 1979)."""
     given = tuple(weights)

@@ -40,6 +40,7 @@ from spec.language import IonianError, Protocol, Scope, ScopeError, ir
 from spec.language.context import QuorumSystem
 from spec.language.errors import did_you_mean
 from spec.language.optional_parts import sizes_of_parts
+from spec.language.protocol import kind_names
 from spec.language.switches import switches_for
 from spec.quorums import explicit, majorities, weighted
 
@@ -202,6 +203,8 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
         name: f"{doc.removesuffix('.') or 'A switch of the spec'}: 1 for on, 0 for off"
         for name, doc in protocol.ir.switches
     }
+    kinds = kind_names(protocol.ir)
+    meanings |= {name: f"Members of a quorum of {kind.name}" for name, kind in kinds.items()}
     for name, meaning in meanings.items():
         size = default.get(name)
         shown = f" (default {size})" if size is not None else ""
@@ -214,7 +217,7 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
                 else plural,
             )
         )
-        if name in dict(protocol.ir.switches):
+        if name in dict(protocol.ir.switches) or name in kinds:
             # Messages show the second name. The plural of a switch is only accepted.
             names = dict.fromkeys((plural, singular))
         if name == "node" and "server" not in sorts:

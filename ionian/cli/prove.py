@@ -25,13 +25,14 @@ from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.prove.proof import Proof, Selection
-from model_check.prove.proof import prove as run_proof
 from model_check.prove.prover import Discharge, Limits
 from model_check.prove.switched_off import provable_part
 from model_check.prove.why import why as explain_lemma
 from proofs import find_proof
+from proofs.inherited import prove_with_inherited, with_inherited
 from proofs.rules.card import rule_names
 from spec.former_names import present_name
+from spec.language import Protocol, SpecError
 
 _ALL_LEMMAS = "*"
 """The value of `--why` if no name follows it."""
@@ -176,7 +177,7 @@ def prove(
     SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or
     path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
     every lemma, and that every action preserves every lemma. Each such pair of an action and a
-    lemma is an obligation.
+    lemma is an obligation. A subclass of a shipped spec gets the lemmas of that spec's proof.
 
     Where an obligation stays open, the report shows a step of a small cluster that breaks the
     lemma. The state before that step may be unreachable, so an open obligation is not a violation.
@@ -217,7 +218,7 @@ def prove(
     more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
     with live_line(console(stderr=True), "starting the solvers") as show:
         progress = _counting(show, more_may_follow)
-        proof = run_proof(
+        proof = prove_with_inherited(
             load,
             selection=Selection(lemmas, actions),
             without=without,
@@ -245,6 +246,8 @@ def _counting(
     more = "; more may follow" if more_may_follow else ""
 
     def progress(outcome: Discharge, count: int) -> None:
+        if found.total() >= count and not more_may_follow:
+            found.clear()  # a second attempt, without some inherited lemmas
         found[outcome.discharged] += 1
         rest = f", {found[False]} open" if found[False] else more
         show(f"{found[True]} of {count} obligations proved{rest}")
@@ -252,9 +255,18 @@ def _counting(
     return progress
 
 
+def _with_all_lemmas(spec: str) -> type[Protocol]:
+    """The class for `--why`: with inherited lemmas, if they fit."""
+    own = find_proof(spec)
+    try:
+        return with_inherited(lambda: own)
+    except SpecError:
+        return own
+
+
 def _list_lemmas(spec: str, json_file: Path | None) -> int:
     """`--why` without a name."""
-    proof = provable_part(functools.partial(find_proof, spec))
+    proof = provable_part(functools.partial(_with_all_lemmas, spec))
     topics, rules = lemmas_by_topic(proof), list(rule_names(proof))
     write_json(json_file, {"spec": proof.ir.name, "topics": topics, "rules": rules})
     print_lemmas(console(), spec, topics, rules)
@@ -263,11 +275,11 @@ def _list_lemmas(spec: str, json_file: Path | None) -> int:
 
 def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:
     """`--why`. The status is that of an open proof if an obligation that it tried is open."""
-    proof = find_proof(spec)
+    proof = _with_all_lemmas(spec)
     if (rule := rule_called(proof, lemma)) is not None:
         return explain_rule(proof, rule, json_file)
     with live_line(console(stderr=True), "looking at the proof"):
-        found = explain_lemma(functools.partial(find_proof, spec), lemma, limits)
+        found = explain_lemma(functools.partial(_with_all_lemmas, spec), lemma, limits)
     write_json(json_file, found.to_json())
     print_why(console(), found)
     return EXIT_STATUS["not_proved"] if found.open else 0

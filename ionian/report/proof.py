@@ -43,6 +43,10 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     `stats` adds the table of obligations and the solver's figures.
     """
     out.print(Text(proof.protocol.ir.name, style="bold"))
+    if proof.inherited and (lemmas := _inherited_lemmas(proof)):
+        put(
+            out, f"with {counted(len(lemmas), 'lemma')} from the proof of {proof.inherited.name}", 0
+        )
     if stats and proof.outcomes:
         _print_stats(out, proof)
     done = (
@@ -59,6 +63,10 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
     command = "" if proof.verdict == "violated" else print_open(out, proof)
+    if _inherited_lemmas(proof) and proof.open and proof.verdict != "violated":
+        removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
+        search = f"ionian check {_reference(proof.protocol)} --thorough{removed}"
+        command = f"to look for a run that goes wrong: {search}"
     if proof.verdict == "partly_proved":
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
@@ -67,10 +75,22 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
 
 
+def _inherited_lemmas(proof: Proof) -> tuple[str, ...]:
+    return proof.inherited.lemmas_in(proof.protocol) if proof.inherited else ()
+
+
+def _change(proof: Proof, action: str) -> str:
+    """Where a variant has changed the step of an open obligation, if it has."""
+    place = proof.inherited.change_of(action) if proof.inherited else None
+    return f" (changed at {_place(place)})" if place else ""
+
+
 def _find_lemmas(proof: Proof) -> str:
     """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
     if proof.verdict != "not_proved" or proof.without or proof.stopped:
         return ""
+    if _inherited_lemmas(proof):
+        return "if there is none: add or restate a lemma (docs/write-a-variant.md)"
     obligations = [found.obligation for found in proof.open]
     facts = arithmetic_of(proof.protocol)
     if any(each.action == INITIATION or each.lemma in facts for each in obligations):
@@ -117,7 +137,8 @@ def print_open(out: Console, proof: Proof) -> str:
     """
     tried = [found for found in proof.open if found.result != "not tried"]
     for found in tried[:_LISTED]:
-        put(out, f"open: {_what_is_open(proof, found)}", 0, style="yellow")
+        changed = _change(proof, found.obligation.action)
+        put(out, f"open: {_what_is_open(proof, found)}{changed}", 0, style="yellow")
     if len(tried) > _LISTED:
         put(
             out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow"

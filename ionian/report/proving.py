@@ -98,10 +98,11 @@ def prove(
     """
     from ionian.report.proof import print_proof  # noqa: PLC0415  # imports Z3
     from model_check.prove import processes, proof, prover  # noqa: PLC0415  # likewise
+    from proofs.inherited import prove_with_inherited  # noqa: PLC0415  # likewise
 
     _check_spec(spec)
     _check_limits(timeout, seed)
-    found = proof.prove(
+    found = prove_with_inherited(
         lambda: spec,
         selection=proof.Selection(_names("lemmas", lemmas), _names("actions", actions)),
         without=_names("without", without),

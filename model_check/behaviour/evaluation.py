@@ -32,7 +32,7 @@ from spec.language import (
     Window,
     ir,
 )
-from spec.language.protocol import with_variables_of
+from spec.language.protocol import kind_names, with_variables_of
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -256,6 +256,8 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
         **protocol.scope.sizes,
     }
     sizes = {name: given.get(name, 0) for name in (*names, *dict(target.ir.switches))}
+    own = protocol.context.quorum_sizes
+    sizes |= {name: own[k.cls] for name, k in kind_names(target.ir).items() if k.cls in own}
     # The mapping sets every variable. One of a part that is off must keep its initial value.
     return with_variables_of(target.ir, target(Scope(**sizes), quorums=systems)), mapping
 

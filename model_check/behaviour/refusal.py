@@ -108,10 +108,10 @@ def _outside(
                 if value in held
                 else (f"{binder.name} in {where}", tuple(_missing(value, held, where)))
             )
-        case ir.QuorumDomain(sort=sort):
-            system = protocol.context.quorums[sort.cls](protocol.context.sizes[sort.cls])
+        case ir.QuorumDomain(sort=sort, cls=cls):
+            system = protocol.context.quorums[cls](protocol.context.sizes[sort.cls])
             numbers = frozenset(member.number for member in value)
-            return None if numbers in system else (f"{binder.name} in quorums({sort})", ())
+            return None if numbers in system else (f"{binder.name} in quorums({cls.__name__})", ())
         case _:
             inside = in_scope(binder.type, value, protocol.context.sizes)
             return (

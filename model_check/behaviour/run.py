@@ -380,7 +380,7 @@ def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
             return cls, 0, frozenset(cls)
         case ir.SortDomain():
             return bool, 0, (False, True)
-        case ir.QuorumDomain(sort=SortType(cls=cls)):
+        case ir.QuorumDomain(cls=cls):
             return frozenset, 0, frozenset(quorums(cls))
         case ir.SubsetDomain(sort=SortType(cls=cls)):
             return (

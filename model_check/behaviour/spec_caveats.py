@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
 from model_check.behaviour.no_effect import declared_in_vain
+from model_check.behaviour.quorum_notes import quorum_caveats
 from model_check.behaviour.redefined import redefinitions, replaced_helpers, replaced_methods
 from model_check.behaviour.switches import left_out_properties, switches_off
 from spec.language import Protocol, ir
@@ -20,6 +21,7 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
     theorems = [theorem.name for theorem in reading_of(spec).theorems]
     return (
         *removed_rules(spec, protocol.without),
+        *quorum_caveats(protocol),
         *(() if changed is None else (changed.caveat(f"not {changed.spec.__name__} itself"),)),
         *class_caveats(spec, protocol.ir),
         *naming("skipped", "theorems not checked", theorems, "run ionian check --progress"),
@@ -57,6 +59,7 @@ def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
     lacking = [name for name in not_taken_over(spec) if name not in dict(spec.ir.switches)]
     return (
         *naming("switched_off", "dropped from the base class", dropped, routine=True),
+        *naming("switched_off", "dropped refinements", spec.dropped_refinements, routine=True),
         *naming("switched_off", "optional parts, not taken over", lacking, routine=True),
         *naming("skipped", NOT_COVERED, filter(None, [spec.leaves_out]), routine=True),
     )

@@ -14,6 +14,7 @@ from typing import Any
 from model_check.behaviour.evaluation import successors
 from spec.language import IonianError, Protocol, Scope, State, Step
 from spec.language.errors import InternalError
+from spec.language.protocol import kind_names
 from spec.quorums import majorities
 
 
@@ -126,7 +127,7 @@ def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> st
 
     Sorts have regular plurals: `--nodes`, but `--index` and `--f`.
     """
-    if spec is not None and name in dict(spec.ir.switches):
+    if spec is not None and name in (*dict(spec.ir.switches), *kind_names(spec.ir)):
         return switch_option(name)
     option = name.replace("_", "-")
     if re.search(r"(^.|s|x|z|ch|sh)$", option):

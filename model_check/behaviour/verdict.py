@@ -16,6 +16,7 @@ from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, 
 from model_check.behaviour.explain import Explanation, explain
 from model_check.behaviour.gate import Grounds, caveats_of
 from model_check.behaviour.progress import verdict_is_known
+from model_check.behaviour.quorum_notes import quorum_caveats
 from model_check.behaviour.spec_caveats import spec_caveats
 from model_check.behaviour.switches import refuse_switched_off, switches_off
 from model_check.behaviour.trace import Origin, Trace, short
@@ -141,7 +142,8 @@ class EngineResult(Judged):
 
     def context(self) -> tuple[Caveat, ...]:
         """The caveats that matter for every verdict."""
-        return () if self.origin.protocol is None else switches_off(self.origin.protocol)
+        protocol = self.origin.protocol
+        return () if protocol is None else (*switches_off(protocol), *quorum_caveats(protocol))
 
     def of_spec(self) -> tuple[Caveat, ...]:
         """The caveats that lie in the spec itself."""

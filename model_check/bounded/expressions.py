@@ -486,7 +486,7 @@ class Evaluator:
         return Truth(
             self.circuit.any_of(
                 self.circuit.all_of(bits.get(i, FALSE) for i in quorum)
-                for quorum in self.quorums(e.sort)
+                for quorum in self.quorums(e.sort, e.kind)
             )
         )
 
@@ -499,9 +499,9 @@ class Evaluator:
             lead = self.algebra.combine(vote, lead, operator.add)
         return Truth(self.circuit.any_of(literal for ahead, literal in lead.cases if ahead > 0))
 
-    def quorums(self, sort: SortType) -> list[list[int]]:
+    def quorums(self, sort: SortType, kind: type | None = None) -> list[list[int]]:
         """The minimal quorums of a sort, as the numbers of their members."""
-        system = self.domains.protocol.context.quorums[sort.cls]
+        system = self.domains.protocol.context.quorums[kind or sort.cls]
         return [sorted(q) for q in system(self.domains.size(sort))]
 
     # --- binders
@@ -528,10 +528,10 @@ class Evaluator:
                         self.algebra.occupied(entries, i),
                         self.domains.element(sequence.type.index, i),
                     )
-            case ir.QuorumDomain(sort=sort):
+            case ir.QuorumDomain(sort=sort, kind=kind):
                 yield from (
                     (TRUE, Mask(sort, tuple((i, TRUE) for i in quorum)))
-                    for quorum in self.quorums(sort)
+                    for quorum in self.quorums(sort, kind)
                 )
             case ir.SubsetDomain(sort=sort):
                 size = self.domains.size(sort)

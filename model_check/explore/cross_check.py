@@ -19,6 +19,7 @@ from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.gate import no_step
 from model_check.behaviour.progress import verdict_is_known
+from model_check.behaviour.quorum_notes import unmet
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import as_json, confirm
 from model_check.explore.audit.lost_steps import hidden_by_scope
@@ -28,7 +29,9 @@ from model_check.explore.contract import Options
 from model_check.explore.cost import COSTLY, Costs
 from model_check.explore.interpreter import Checks, RefinementMapping
 from spec.language import Protocol, Scope, ScopeError, State, Step, ir
+from spec.language.choices import initial_choices
 from spec.language.errors import LeavesScope
+from spec.language.protocol import kind_names
 
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""
@@ -41,6 +44,8 @@ _WALK = 200
 """The most steps of a walk."""
 _WIDEST = 1_000
 """If an action has more tuples of arguments than this, a sample of them is tried."""
+_MOST_FIRST = 5_000
+"""The most choices of maps and records for `init`, in each small scope after the first."""
 _SIZES = ((2, 2), (3, 3), (1, 1), (1, 3), (4, 2), (5, 5))
 """The small scopes of a proof: the size of unordered sorts, and that of ordered ones."""
 
@@ -144,6 +149,7 @@ def small_scopes(spec: type[Protocol], without: Collection[str] = ()) -> list[Pr
     """A spec at its default scope, and at scopes with 1 to 5 elements in each sort."""
     default = {} if spec.default_scope is None else dict(spec.default_scope.sizes)
     scopes = [default] if default else []
+    default = {name: size for name, size in default.items() if name not in kind_names(spec.ir)}
     for unordered, ordered in _SIZES:
         sorts = spec.sort_names().items()
         sizes = {name: ordered if sort.ordered else unordered for name, sort in sorts}
@@ -153,9 +159,10 @@ def small_scopes(spec: type[Protocol], without: Collection[str] = ()) -> list[Pr
     for sizes in scopes:
         try:
             protocol = spec(Scope(**sizes), without=tuple(without))
+            initial_choices(protocol.ir.init, protocol.context, _MOST_FIRST if found else None)
         except ScopeError:
-            continue  # the spec names an element that this scope lacks
-        if all(protocol.scope != other.scope for other in found):
+            continue  # the scope lacks an element that the spec names, or is not small
+        if not unmet(protocol) and all(protocol.scope != other.scope for other in found):
             found.append(protocol)
     return found
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from dataclasses import fields, is_dataclass
 
-from spec.language import Protocol
+from spec.language import Protocol, ir
 from spec.language.types import SortType
 
 
@@ -24,7 +24,8 @@ def spec_digest(*parts: object) -> str:
             return repr(part)
         # Each call of a helper has the helper's whole body, so hash every node only once.
         if id(part) not in known:
-            meant = (f.name for f in fields(part) if f.compare and f.name != "doc")
+            used = (f for f in fields(part) if f.metadata != ir.OPTIONAL or getattr(part, f.name))
+            meant = (f.name for f in used if f.compare and f.name != "doc")
             inner = ",".join(text_of(getattr(part, name)) for name in meant)
             known[id(part)] = _hashed(f"{type(part).__name__}({inner})")
         return known[id(part)]

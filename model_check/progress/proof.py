@@ -14,6 +14,7 @@ import z3
 from model_check.behaviour import workers
 from model_check.behaviour.caveats import Caveat, naming, not_covered
 from model_check.behaviour.gate import Grounds, caveats_of, objection
+from model_check.behaviour.quorum_notes import quorum_axioms
 from model_check.behaviour.redefined import redefinitions
 from model_check.behaviour.spec_caveats import class_caveats, removed_rules
 from model_check.behaviour.verdict import Judged, as_json
@@ -36,7 +37,7 @@ from model_check.prove.processes import IN_THIS_PROCESS, Task
 from model_check.prove.proof import Proof, Selection, check_provable, prove, replaced_members
 from model_check.prove.prover import Limits
 from model_check.prove.switched_off import left_off, provable_part, whole_of
-from spec.language import Protocol, ir
+from spec.language import Protocol
 
 _SCOPES = 3
 """CPython plays in the default scope, and with two and three elements in each sort."""
@@ -169,8 +170,7 @@ class ProgressProof(Judged):
 
 
 def _axioms(spec: type[Protocol], theorems: Sequence[Theorem]) -> Iterator[str]:
-    for name in sorted(ir.sorts_with_quorums(spec.ir)):
-        yield f"any two quorums of {name} intersect"
+    yield from quorum_axioms(spec.ir)
     finite = finite_sorts(spec.ir, theorems)
     for is_finite, what in ((True, "finite"), (False, "numbered 0, 1, 2 and so on")):
         if names := [sort.name for sort in spec.ir.sorts if (sort in finite) == is_finite]:

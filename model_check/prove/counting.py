@@ -179,7 +179,7 @@ class _Diagram:
             case ir.IsMajority(members=members, of=of):
                 whole = self.value(of, names)
                 return 2 * self._size(self.value(members, names) & whole) > self._size(whole)
-            case ir.IsQuorum(members=members):
+            case ir.IsQuorum(members=members, kind=None):
                 regions = self.value(members, names)
                 return self.quorums.setdefault(regions, z3.Bool(f"quorum!{len(self.quorums)}"))
             case ir.Compare():

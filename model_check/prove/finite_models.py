@@ -15,6 +15,7 @@ from typing import Any
 
 from model_check.behaviour import itf
 from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.quorum_notes import unmet
 from model_check.behaviour.verdict import EngineError
 from model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from model_check.bounded.counterexample import Counterexample, InductionSteps, explain_failure
@@ -23,6 +24,7 @@ from model_check.explore.interpreter import RefinementMapping
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from spec.language import Protocol, Scope, State, ir
+from spec.language.protocol import kind_names
 from spec.language.types import SortType
 
 _SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
@@ -46,7 +48,10 @@ def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
         }
         for voters, unordered, ordered in _SIZES
     ]
-    return [_with_what_is_named(protocol, each) | on for each in sizes]
+    first, *others = (_with_what_is_named(protocol, each) | on for each in sizes)
+    # A lemma may take one kind of quorum for another. That shows only where their sizes differ.
+    uneven = (first | {name: 1} for name in kind_names(protocol.ir))
+    return [first, *(each for each in uneven if not unmet(protocol(Scope(**each)))), *others]
 
 
 def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict[str, int]:

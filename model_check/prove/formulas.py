@@ -112,8 +112,8 @@ class Formulas(Comparisons):
                 )
             case ir.Call():
                 return passes(self, expr, frame, truth, ground)
-            case ir.IsQuorum(members=members, sort=sort):
-                return self._quorum(members, sort, frame, truth, ground)
+            case ir.IsQuorum():
+                return self._quorum(expr, frame, truth, ground)
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right) if (
                 left.type != BOOL
             ):
@@ -254,8 +254,8 @@ class Formulas(Comparisons):
                 return [
                     ((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)
                 ]
-            case ir.QuorumDomain(sort=sort):
-                q = universe.fresh(universe.quorum_sort(sort), "quorum")
+            case ir.QuorumDomain(sort=sort, kind=kind):
+                q = universe.fresh(universe.quorum_sort(sort, kind), "quorum")
                 return [
                     (
                         (q,),
@@ -297,11 +297,11 @@ class Formulas(Comparisons):
         return columns, within, value
 
     def _quorum(
-        self, members: ir.Expr, sort: SortType, frame: Frame, truth: bool, ground: Ground | None
+        self, test: ir.IsQuorum, frame: Frame, truth: bool, ground: Ground | None
     ) -> z3.BoolRef:
         """Some quorum lies within a set. Negated: every quorum has a member outside it."""
-        universe = self.universe
-        q = universe.fresh(universe.quorum_sort(sort), "quorum")
+        universe, members, sort = self.universe, test.members, test.sort
+        q = universe.fresh(universe.quorum_sort(sort, test.kind), "quorum")
         x = universe.fresh(universe.sort(sort), sort.name.lower())
         naming = Naming(universe, None)
         inside = naming.close(self.member(Scalar(sort, x), members, frame, truth, None, naming))

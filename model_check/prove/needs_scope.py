@@ -27,7 +27,7 @@ _COUNTING: dict[type[ir.Expr], str] = {
 
 _INSTEAD = {
     "`len`": "write `not s` for an empty set, `all(a == b for a in s for b in s)` for at most one "
-    "member, and `is_quorum(s, Node)` for a majority",
+    "member, and `is_quorum(s, Node)` for a majority; for other sizes, declare kinds of quorum",
     "`Channels`": "keep the messages in a set",
     "`subsets`": "let the action take the set as a parameter",
     "a map inside another type": "use a map with several keys, or several variables",

@@ -19,6 +19,7 @@ from typing import Any
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat
 from model_check.behaviour.gate import Grounds, caveats_of, objection
+from model_check.behaviour.quorum_notes import quorum_axioms
 from model_check.behaviour.redefined import redefinitions
 from model_check.behaviour.spec_caveats import class_caveats, removed_rules, unasked
 from model_check.behaviour.trace import scope_option
@@ -28,6 +29,7 @@ from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_che
 from model_check.prove.added_sums import endless_for_history
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
+from model_check.prove.inheritance import Inheritance
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, obligations_of
@@ -101,11 +103,13 @@ class Proof(Judged):
     stopped: str = ""
     cross_check: CrossCheck | None = None
     """CPython's search of small scopes. An open proof has it only if it found a violation."""
+    inherited: Inheritance | None = None
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the verdict does not cover. An open proof claims nothing, so it has few."""
         found = [*removed_rules(self.protocol, self.without), *left_off(self.protocol)]
+        found += self.inherited.caveats() if self.inherited else ()
         if (grounds := self._grounds()) is not None:
             found += [*caveats_of(grounds), *extent_of(self.protocol, self.selection)]
         elif self.verdict == "partly_proved":
@@ -170,6 +174,7 @@ class Proof(Judged):
             "not_checked": list(temporal_names(self.protocol.ir)),
             "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
             "seconds": round(self.seconds, 2),
+            **({"inherited": self.inherited.to_json(self.protocol)} if self.inherited else {}),
         }
 
 
@@ -317,10 +322,7 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     )
     # The quorums of configurations are proved to intersect. This leaves the system of `--quorums`.
     which = "fixed quorums" if protocol.ir.counting_facts else "quorums"
-    quorums = [
-        f"any two {which} of {name} intersect"
-        for name in sorted(ir.sorts_with_quorums(protocol.ir))
-    ]
+    quorums = quorum_axioms(protocol.ir, which)
     ends = [
         f"{name} has no greatest element, at which the proof's history could stop a step"
         for name in sorted(map(str, endless_for_history(protocol)))
@@ -329,12 +331,23 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     return [*quorums, *orders, *ends, *(stated if isinstance(stated, tuple) else ())]
 
 
+def _refuse_other_quorums(spec: ir.ProtocolIR) -> None:
+    """A refinement must give the abstract spec the quorums that it relies on."""
+    for mapping in spec.refinements:
+        target: type[Protocol] = mapping.target
+        kinds = {k.cls for k in target.ir.quorum_kinds} - {k.cls for k in spec.quorum_kinds}
+        if kinds or set(target.ir.meetings) - set(spec.meetings):
+            found = f"{target.ir.name} has other kinds of quorum than {spec.name}"
+            raise mapping.place.error(f"{found}; list all its groups in `meeting_quorums`")
+
+
 def check_provable(protocol: type[Protocol]) -> None:
     """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, no
     sort missing in its `order`, and theorems that exist.
     """
     refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
+    _refuse_other_quorums(protocol.ir)
     name, place = protocol.ir.name, protocol.ir.place
     missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
     if missing:

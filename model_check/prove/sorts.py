@@ -161,6 +161,16 @@ class Universe:
         self.axioms: list[z3.BoolRef] = []
         for sort in protocol.sorts:
             self._declare(sort)
+        alone = ((ir.QuorumDomain(kind.sort, kind.cls),) for kind in protocol.quorum_kinds)
+        for group in (*protocol.meetings, *alone):
+            self.axioms.append(self._meeting(group))
+
+    def _meeting(self, group: ir.Meeting) -> z3.BoolRef:
+        """Any quorums, one of each of some kinds, have a member in common."""
+        sort = group[0].sort
+        x = z3.Const("x", self.sort(sort))
+        each = [z3.Const(f"q{i}", self.quorum_sort(sort, one.kind)) for i, one in enumerate(group)]
+        return z3.ForAll(each, z3.Exists([x], fold_and([self.in_quorum(sort, q, x) for q in each])))
 
     def _declare(self, sort: SortType) -> None:
         declared = z3.DeclareSort(sort.name)
@@ -177,11 +187,13 @@ class Universe:
                 z3.ForAll([x], le(self.zero(sort), x)),
             ]
 
-    def quorum_sort(self, sort: SortType) -> z3.SortRef:
+    def quorum_sort(self, sort: SortType, kind: type | None = None) -> z3.SortRef:
         """The sort of the quorums of an unordered sort.
 
-        The only assumption is that any two of them intersect.
+        The only assumption is that any two of them intersect. A kind has only its meetings.
         """
+        if kind is not None:
+            return z3.DeclareSort(f"{kind.__name__}!kind")
         name = self._beside_sorts(f"Quorum_{sort.name}")
         if name not in self._sorts:
             self._sorts[name] = z3.DeclareSort(name)
@@ -204,9 +216,9 @@ class Universe:
 
     def in_quorum(self, sort: SortType, quorum: z3.ExprRef, element: z3.ExprRef) -> z3.BoolRef:
         """Whether an element belongs to a quorum."""
-        return z3.Function(
-            f"in_quorum_{sort.name}", self.quorum_sort(sort), self.sort(sort), z3.BoolSort()
-        )(quorum, element)
+        own = quorum.sort().name()
+        name = f"in_quorum_{own if own.endswith('!kind') else sort.name}"
+        return z3.Function(name, quorum.sort(), self.sort(sort), z3.BoolSort())(quorum, element)
 
     def sort(self, type_: Type) -> z3.SortRef:
         """The Z3 sort for a type's scalars, or for the names of interned records."""

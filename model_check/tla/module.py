@@ -85,6 +85,7 @@ class Module:
         )
         named |= {name for name, _ in self.ir.constants}
         quorums = [s.name for s in self.sorts if not s.ordered]
+        quorums += [kind.name for kind in self.ir.quorum_kinds]
         return (
             named
             | {self.ir.name, "Quorum"}
@@ -150,8 +151,10 @@ class Module:
         self._used.add(name)
         return name
 
-    def quorum(self, sort: SortType) -> str:
-        """The set of the quorums of a sort."""
+    def quorum(self, sort: SortType, kind: type | None = None) -> str:
+        """The set of the quorums of a sort, or of one kind."""
+        if kind is not None:
+            return f"{kind.__name__}Quorum"
         self.quorum_sorts[sort.name] = sort
         return (
             "Quorum"
@@ -195,6 +198,10 @@ class Module:
                     "\\* Any two majorities have a member in common.",
                     f"{self.quorum(sort)} == {majority}",
                 ]
+        for kind in self.ir.quorum_kinds:
+            count = self.protocol.context.quorum_sizes[kind.cls]
+            sets = f"{{q \\in SUBSET {kind.sort.name} : Cardinality(q) = {count}}}"
+            lines += ["", *block(_doc(kind.cls)), f"{self.quorum(kind.sort, kind.cls)} == {sets}"]
         return lines
 
     def values(self) -> list[str]:
@@ -449,7 +456,7 @@ class Module:
         values += [
             (self.abstract.quorum(s), atom(self.quorum(s)))
             for s in self.abstract.quorum_sorts.values()
-            if not self.by_majority(s)
+            if not self.abstract.by_majority(s)
         ]
         instance, name = (
             fresh(wanted, self.defined | self.globals)

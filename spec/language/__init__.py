@@ -47,7 +47,8 @@ Also in this folder:
 - `channels.py`, `captions.py`: faults of channels, and captions of actions.
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
 - `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses need not know.
-- `dropping.py`: the actions and switches that a variant leaves out.
+- `dropping.py`: the actions, refinements and switches that a variant leaves out.
+- `quorum_kinds.py`: kinds of quorum, which of them meet, and their sizes in a scope.
 - `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.
 - `source.py`, `errors.py`: places and errors.

@@ -46,7 +46,7 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
         )
     env = Environment({arguments[0].arg: False}, in_action=True, writable=True, method=method)
     annotated = [(a.arg, annotation_of(source, a)) for a in arguments[1:]]
-    types = [parameter_type(source, node) for _, node in annotated]
+    types = [parameter_type(source, node, definitions.quorums) for _, node in annotated]
     names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
     errors = len(definitions.errors)
     body = action_body(method, BodyParser(source, definitions, env))

@@ -27,6 +27,7 @@ from spec.language.types import (
     WindowType,
 )
 from spec.language.values import Ordered, Position, Sort
+from spec.language.values.functions import members_of_kind
 
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
 _INSTEAD = {
@@ -257,6 +258,8 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
     """The type that a Python class denotes."""
     if cls is bool:
         return BOOL
+    if members := members_of_kind(cls):
+        return SetType(SortType(members))
     if cls in (int, float):
         source.error(
             node,

@@ -110,8 +110,8 @@ class Binders(Comparisons):
             if self._global(node.func) is values.quorums:
                 if len(node.args) != 1 or node.keywords:
                     self.source.error(node, "`quorums` takes one sort", "write quorums(Node)")
-                sort = self.quorum_sort(node.args[0])
-                return ir.QuorumDomain(sort), SetType(sort)
+                quorums = self.definitions.quorums.domain(self.source, node.args[0])
+                return quorums, SetType(quorums.sort)
             if self._global(node.func) is values.subsets:
                 if len(node.args) != 1 or node.keywords:
                     self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")

@@ -35,8 +35,8 @@ def values_in(domain: ir.Domain, variables: Any, chosen: Mapping[str, Any]) -> l
     match domain:
         case ir.SortDomain(type=type_):
             return elements_of(type_, context.sizes)
-        case ir.QuorumDomain(sort=sort):
-            return quorums(sort.cls)
+        case ir.QuorumDomain():
+            return quorums(domain.cls)
         case ir.SubsetDomain(sort=sort):
             return subsets(sort.cls)
         case ir.TypeDomain(type=type_):
@@ -79,15 +79,17 @@ def _maps_of(type_: MapType) -> Iterator[Map[Any, Any]]:
         yield found
 
 
-def initial_choices(init: ir.Action, context: Context) -> Iterator[tuple[Any, ...]]:
+def initial_choices(
+    init: ir.Action, context: Context, most: int | None = None
+) -> Iterator[tuple[Any, ...]]:
     """All tuples of arguments of `init`, in order. Raises ScopeError if they are too many."""
     activate(context)
-    sizes = context.sizes
+    sizes, most = context.sizes, most or MOST_INITIAL_CHOICES
     wide = [binder for binder in init.parameters if isinstance(binder.domain, ir.TypeDomain)]
-    if math.prod(_count(binder.type, sizes) for binder in wide) > MOST_INITIAL_CHOICES:
+    if math.prod(_count(binder.type, sizes) for binder in wide) > most:
         names = ", ".join(f"`{binder.name}: {binder.type}`" for binder in wide)
         raise ScopeError(
-            f"{short_path(str(init.place))}: `init` has more than {MOST_INITIAL_CHOICES:,} choices "
+            f"{short_path(str(init.place))}: `init` has more than {most:,} choices "
             f"for {names} in this scope; lower the scope, or let an action choose the values"
         )
     return itertools.product(*(values_in(binder.domain, {}, {}) for binder in init.parameters))

@@ -57,6 +57,8 @@ class Context:
     constants: Mapping[str, int] = field(default_factory=dict)
     set_class: type[frozenset[Any]] = frozenset
     """The class of quorums and subsets (`set_order.py`)."""
+    quorum_sizes: Mapping[type, int] = field(default_factory=dict)
+    """The size of the quorums of each kind (`quorum_kinds.py`), and the least for its sort."""
 
 
 _active: list[Context] = []

@@ -1,4 +1,4 @@
-"""What a variant leaves out of its base class: `dropped_actions` and `dropped_switches`.
+"""What a variant leaves out of its base class: actions, refinements and switches.
 
 A dropped part is not in the IR, so no engine and no proof sees it, and no scope can ask for it.
 """
@@ -19,13 +19,24 @@ from spec.language.switches import without_switches
 
 def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
     """The actions that a class leaves out. Raises SpecError for any other name."""
-    owner, names = _declared(cls, "dropped_actions")
-    actions = [name for name, method in methods.items() if method.kind == "action"]
+    return _dropped_methods(cls, methods, "dropped_actions", "action")
+
+
+def dropped_refinements(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
+    """The refinement mappings that a class leaves out. Raises SpecError for any other name."""
+    return _dropped_methods(cls, methods, "dropped_refinements", "refines")
+
+
+def _dropped_methods(
+    cls: type, methods: Mapping[str, Definition], attribute: str, kind: str
+) -> tuple[str, ...]:
+    owner, names = _declared(cls, attribute)
+    known = [name for name, method in methods.items() if method.kind == kind]
     for name in names:
-        _check_known(owner, "dropped_actions", name, actions)
+        _check_known(owner, attribute, name, known)
         # A step that was written after the list would vanish, and no verdict would cover it.
         if issubclass(methods[name].owner or object, owner):
-            found = f"`{name}` is in `dropped_actions` of {owner.__name__}, so it would never run"
+            found = f"`{name}` is in `{attribute}` of {owner.__name__}, so it would never run"
             raise methods[name].place.error(f"{found}; rename it, or remove it from that list")
     return names
 

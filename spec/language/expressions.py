@@ -99,8 +99,9 @@ class ExpressionParser(Maps):
         members, of = self._plain_arguments(
             node, 2, "a set and its sort", "is_quorum(members, Node)"
         )
-        sort = self.quorum_sort(of)
-        return ir.IsQuorum(type=BOOL, members=self.parse(members, SetType(sort)), sort=sort)
+        quorums = self.definitions.quorums.domain(self.source, of)
+        tested = self.parse(members, SetType(quorums.sort))
+        return ir.IsQuorum(type=BOOL, members=tested, sort=quorums.sort, kind=quorums.kind)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
         members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")

@@ -20,7 +20,12 @@ from spec.language.annotations import (
 )
 from spec.language.channels import add_faults
 from spec.language.checks import check_protocol
-from spec.language.dropping import drop_switches, dropped_actions, rules_left_behind
+from spec.language.dropping import (
+    drop_switches,
+    dropped_actions,
+    dropped_refinements,
+    rules_left_behind,
+)
 from spec.language.enabling import Enabling
 from spec.language.environment import Environment
 from spec.language.errors import SpecError, nearest_or
@@ -30,6 +35,7 @@ from spec.language.live.members import Declaration, Members
 from spec.language.live.reading import Reading
 from spec.language.live.snapshots import Snapshot, is_fixed
 from spec.language.property_parser import parse_property, parse_refinement, parse_temporal
+from spec.language.quorum_kinds import DeclaredQuorums
 from spec.language.signatures import annotation_of, check_signature
 from spec.language.source import Source, class_text, docstring
 from spec.language.statements import BodyParser
@@ -49,6 +55,7 @@ class Definitions:
 
     def __init__(self, members: Members) -> None:
         self.members = members
+        self.quorums = DeclaredQuorums(members.cls)
         self.variables: dict[str, ir.Variable] = {}
         self.constants: dict[str, str] = {}
         """The description of each constant of the scope."""
@@ -308,7 +315,8 @@ def read_protocol(cls: type, base: type) -> Reading:
 def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:
     """The IR with the sorts that it mentions. `types` are its types, if they are known."""
     types = types or _types(*found.variables, found.init, *found.actions, *found.properties)
-    sorts = sorted((t for t in types if isinstance(t, SortType)), key=lambda s: s.name)
+    used = dict.fromkeys((*types, *(kind.sort for kind in found.quorum_kinds)))
+    sorts = sorted((t for t in used if isinstance(t, SortType)), key=lambda s: s.name)
     return replace(found, sorts=tuple(sorts))
 
 
@@ -329,6 +337,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
     actions, properties, refinements = [], [], []
     lane: tuple[str, SortType] | None = None
     dropped = dropped_actions(cls, definitions.methods)
+    dropped += dropped_refinements(cls, definitions.methods)
     for name, method in definitions.methods.items():
         if name in dropped:
             continue
@@ -386,6 +395,8 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         rules=tuple(definitions.rules.items()),
         named_elements=tuple(definitions.named_elements),
         tables=tuple(definitions.tables),
+        quorum_kinds=tuple(definitions.quorums.kinds.values()),
+        meetings=definitions.quorums.meetings,
         lane=lane,
         place=source.place(tree),
     )
@@ -394,8 +405,13 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
 def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
     """The names of methods that an attribute of the class lists."""
     names = getattr(cls, attribute, ())
+    # A subclass of a shipped spec gets its lemmas only in `prove`, which then checks the names.
+    packages = {
+        base.__module__.split(".")[0] for base in cls.__mro__ if "__reading__" in vars(base)
+    }
+    is_early = attribute == "dropped_lemmas" and packages & {"spec", "proofs"} == {"spec"}
     if not isinstance(names, tuple) or not all(
-        isinstance(name, str) and hasattr(cls, name) for name in names
+        isinstance(name, str) and (is_early or hasattr(cls, name)) for name in names
     ):
         raise (
             class_text(cls)

@@ -79,7 +79,7 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parameters = []
     for argument in tree.args.args[1:]:
-        type_, domain = parameter_type(source, annotation_of(source, argument))
+        type_, domain = parameter_type(source, annotation_of(source, argument), definitions.quorums)
         is_quorum = kind == "progress" and isinstance(domain, ir.QuorumDomain)
         if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
             source.error(

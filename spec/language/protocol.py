@@ -35,13 +35,14 @@ from spec.language.live.witness import compare, compare_instance
 from spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
 from spec.language.parser import read_protocol, with_sorts
 from spec.language.plain_bases import avoid_clashes
+from spec.language.quorum_kinds import quorum_sizes
 from spec.language.set_order import AscendingSet, ascending, order_matters
 from spec.language.source import class_text
 from spec.language.switches import init_with, with_switches
 from spec.language.tables import missing_key
 from spec.language.types import SortType, elements_of
 from spec.language.values import ChannelSlot, Map, Seq, rule_id, show, sort_key
-from spec.quorums import majorities
+from spec.quorums import majorities, of_size
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -275,6 +276,12 @@ class Protocol:
     """For a proof: lemmas of a base class that this proof neither shows nor uses."""
     dropped_actions: ClassVar[tuple[str, ...]] = ()
     """For a variant: actions of a base class that it does not have."""
+    dropped_refinements: ClassVar[tuple[str, ...]] = ()
+    """For a variant: refinement mappings of a base class that it does not claim."""
+    meeting_quorums: ClassVar[tuple[tuple[type, ...], ...]]
+    """Groups of kinds of quorum. Any quorums, one for each kind of a group, share a member."""
+    default_quorums: ClassVar[type]
+    """The kind of quorum that `Quorum[Node]`, `quorums(Node)` and `is_quorum(s, Node)` mean."""
     dropped_switches: ClassVar[tuple[str, ...]] = ()
     """For a variant: switches of a base class that are always off."""
     counting_facts: ClassVar[tuple[str, ...]] = ()
@@ -321,6 +328,7 @@ class Protocol:
             systems,
             constants,
         )
+        _add_quorum_kinds(self)
         self._names = tuple(v.name for v in self.ir.variables)
         self._maps = self._maps_by_action()
         self.context.set_class = _set_class(type(self))  # type: ignore[arg-type]  # classes are hashable
@@ -588,6 +596,22 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
         )
 
 
+def joined_class(
+    named: type[Protocol], bases: tuple[type[Protocol], ...], settings: Mapping[str, object]
+) -> type[Protocol]:
+    """A class with some bases and settings, but no text. It has the name and place of another."""
+    # With an IR, a new class is not parsed yet.
+    notes = {"__module__": named.__module__, "ir": named.ir, "is_variant": False}
+    made: type[Protocol] = type(named.__name__, bases, {**notes, **settings})
+    text = class_text(named)
+    empty = copy.copy(text.tree)
+    empty.body = [ast.Pass()]
+    type.__setattr__(made, "__text__", replace(text, cls=made, tree=empty))
+    avoid_clashes(made, _read)
+    _read(made)
+    return made
+
+
 def _read(cls: type[Protocol]) -> None:
     """Parse a class, and give it its IR."""
     reading = read_protocol(cls, Protocol)
@@ -598,6 +622,12 @@ def _read(cls: type[Protocol]) -> None:
                 f"the scope would have two sorts called `{sort_option(sort.name)}`; "
                 "define one, and import it"
             )
+    taken = {*options, *dict(reading.ir.constants), *dict(reading.ir.switches)}
+    for name in (sort_option(kind.name) for kind in reading.ir.quorum_kinds):
+        if name in taken:
+            found = f"the scope would have two sizes called `{name}`"
+            raise reading.ir.place.error(f"{found}; rename the kind of quorum")
+        taken.add(name)
     for name, _ in (*reading.ir.constants, *reading.ir.switches):
         if name in options:
             raise reading.ir.place.error(
@@ -628,6 +658,7 @@ def _with_optional_sorts(cls: type[Protocol], given: Scope) -> tuple[Scope, dict
                 f"{cls.ir.name} does not take over the optional part `{name}`; "
                 f"write in it: optional_parts = {owner.__name__}.optional_parts"
             )
+    names |= {name: 1 for name in kind_names(cls.ir) if name in sizes}
     if defaults := sizes_of_parts(cls, sizes):
         sizes = {name: size for name, size in defaults.items() if name not in names} | sizes
         off = tuple(name for name in parts_of(cls) if not sizes.get(name))
@@ -646,6 +677,29 @@ def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
             given = dict.fromkeys(f"{sort_option(sort.name)}={sizes[sort.cls]}" for sort in sorts)
             found = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
             raise ScopeError(f"{found}; add one, or choose a smaller scope than {', '.join(given)}")
+
+
+def kind_names(protocol: tree.ProtocolIR) -> dict[str, tree.QuorumKind]:
+    """The scope's names for the kinds of quorum. A scope need not give their sizes."""
+    return {sort_option(kind.name): kind for kind in protocol.quorum_kinds}
+
+
+def _add_quorum_kinds(protocol: Protocol) -> None:
+    """Give each kind of quorum its sets."""
+    context, kinds, scope = protocol.context, kind_names(protocol.ir), protocol.scope.sizes
+    given = {kind.cls: scope[name] for name, kind in kinds.items() if name in scope}
+    for sort in {kind.sort.cls for kind in kinds.values()}:
+        system, size = context.quorums[sort], context.sizes[sort]
+        given[sort] = size // 2 + 1 if system is majorities else min(map(len, system(size)))
+    context.quorum_sizes = quorum_sizes(protocol.ir, context.sizes, given)
+    context.quorums = systems = dict(context.quorums)
+    for name, kind in kinds.items():
+        systems[kind.cls] = of_size(context.quorum_sizes[kind.cls])
+        if kind.is_default:
+            systems[kind.sort.cls] = systems[kind.cls]
+            if sort_option(kind.sort.name) in protocol.quorum_systems:
+                found = f"the quorums of {kind.sort} are those of {kind.name}"
+                raise ScopeError(f"quorums: {found}; give `{name}` a size instead")
 
 
 def _check_quorum_sorts(protocol: Protocol) -> None:

@@ -9,6 +9,7 @@ from spec.language.annotations import (
     read_type,
 )
 from spec.language.live.marks import KINDS
+from spec.language.quorum_kinds import DeclaredQuorums, named_by
 from spec.language.source import Source
 from spec.language.types import (
     BOOL,
@@ -17,6 +18,7 @@ from spec.language.types import (
     SortType,
     Type,
 )
+from spec.language.values.functions import members_of_kind
 
 
 def decoration(tree: ast.FunctionDef) -> str:
@@ -64,15 +66,16 @@ def annotation_of(source: Source, argument: ast.arg) -> ast.expr:
     return argument.annotation
 
 
-def parameter_type(source: Source, node: ast.expr) -> tuple[Type, ir.Domain | None]:
+def parameter_type(
+    source: Source, node: ast.expr, quorums: DeclaredQuorums
+) -> tuple[Type, ir.Domain | None]:
     """A parameter's type, and its domain where the type alone gives it."""
     if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
-        sort = read_type(source, node.slice)
-        if not isinstance(sort, SortType) or sort.ordered:
-            source.error(
-                node, f"`{sort}` has no quorums", "only an unordered sort has quorums, such as Node"
-            )
-        return SetType(sort), ir.QuorumDomain(sort)
+        domain = quorums.domain(source, node.slice)
+        return SetType(domain.sort), domain
+    if members_of_kind(named_by(source, node)):
+        domain = quorums.domain(source, node)
+        return SetType(domain.sort), domain
     type_ = read_type(source, node)
     if isinstance(type_, (SortType, EnumType)) or type_ == BOOL:
         return type_, ir.SortDomain(type_)

@@ -245,7 +245,8 @@ class BodyParser(ExpressionParser):
             if text == name and name in self.env.locals:
                 env.locals[name] = self.env.locals[name]
                 continue
-            type_, _ = parameter_type(method.source, annotation_of(method.source, parameter))
+            annotation = annotation_of(method.source, parameter)
+            type_, _ = parameter_type(method.source, annotation, self.definitions.quorums)
             value = self.kept(given, type_)
             if isinstance(value, ir.Name):
                 env.locals[name] = value.name, type_

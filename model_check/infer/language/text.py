@@ -62,8 +62,11 @@ class Writer:
     def _class(self, type_: Type) -> str:
         if not isinstance(type_, (SortType, EnumType, RecordType)):
             return "bool"
-        self.classes[type_.cls.__name__] = type_.cls
-        return type_.cls.__name__
+        return self._imported(type_.cls)
+
+    def _imported(self, cls: type) -> str:
+        self.classes[cls.__name__] = cls
+        return cls.__name__
 
     def _call(self, function: str, *arguments: str) -> _Text:
         self.functions.add(function)
@@ -78,8 +81,8 @@ class Writer:
                 return self._class(type_)
             case ir.SetDomain(set=members):
                 return self.write(members, _OR)
-            case ir.QuorumDomain(sort=sort):
-                return self._call("quorums", self._class(sort)).text
+            case ir.QuorumDomain(cls=cls):
+                return self._call("quorums", self._imported(cls)).text
             case ir.IndexDomain(sequence=sequence):
                 return f"{self.write(sequence, _ATOM)}.indices()"
         raise UnwritableError(domain)
@@ -110,8 +113,8 @@ class Writer:
                 return _Text("{} if {} else {}".format(*parts), _CHOICE)
             case ir.Quantifier(operator=operator, binders=binders, body=body):
                 return _Text(f"{operator}({' '.join(self.generator(binders, body))})")
-            case ir.IsQuorum(members=members, sort=sort):
-                return self._call("is_quorum", self.write(members), self._class(sort))
+            case ir.IsQuorum(members=members, quorums=quorums):
+                return self._call("is_quorum", self.write(members), self._imported(quorums.cls))
             case ir.LetIn(name=name, value=value, body=body):
                 return replace(self, names={**self.names, name: self._text(value)})._text(body)
             case ir.Call(helper=helper, arguments=arguments):

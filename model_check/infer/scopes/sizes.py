@@ -37,7 +37,7 @@ def first_scopes(spec: type[Protocol]) -> list[Protocol]:
     # A proof covers all quorums that intersect. What holds only for majorities must be refuted.
     more_voters = [base | {name: base[name] + 1} for name in voters]
     others = [sizes for sizes in grown if sizes not in more_voters] or [base]
-    dictators: Systems = dict.fromkeys(voters, explicit([1]))
+    dictators: Systems = {} if spec.ir.quorum_kinds else dict.fromkeys(voters, explicit([1]))
     return [
         *_fitting(spec, settings),
         *_fitting(spec, others, dictators),

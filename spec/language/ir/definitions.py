@@ -6,7 +6,18 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from spec.language.ir.expressions import NOWHERE, Binder, Const, Constant, Expr, Helper, Node, Place
+from spec.language.ir.expressions import (
+    NOWHERE,
+    OPTIONAL,
+    Binder,
+    Const,
+    Constant,
+    Expr,
+    Helper,
+    Node,
+    Place,
+    QuorumDomain,
+)
 from spec.language.types import KeyType, MapType, SortType, Type, are_channels
 
 
@@ -181,6 +192,24 @@ class Table:
 
 
 @dataclass(frozen=True)
+class QuorumKind:
+    """A kind of quorum. The one that `is_default` stands for the quorums of its sort."""
+
+    cls: type
+    sort: SortType
+    is_default: bool
+
+    @property
+    def name(self) -> str:
+        """The name of its class."""
+        return self.cls.__name__
+
+
+Meeting = tuple[QuorumDomain, ...]
+"""Some kinds of quorum. Any quorums, one for each, have a member in common."""
+
+
+@dataclass(frozen=True)
 class ProtocolIR:
     """Everything that the engines know of a protocol."""
 
@@ -211,6 +240,8 @@ class ProtocolIR:
     """For a proof: helpers that are true for all configurations and sets."""
     tables: tuple[Table, ...] = field(default=(), compare=False)
     """The tables that have a sort among their keys. Their entries are in the expressions."""
+    quorum_kinds: tuple[QuorumKind, ...] = field(default=(), metadata=OPTIONAL)
+    meetings: tuple[Meeting, ...] = field(default=(), metadata=OPTIONAL)
 
     def variable(self, name: str) -> Variable:
         """The variable of that name."""

@@ -26,6 +26,8 @@ class Place:
 
 
 NOWHERE = Place("", 0, 0)
+OPTIONAL = {"optional": True}
+"""Marks a field that a spec's digest leaves out while it is empty. Saved searches are older."""
 
 
 @dataclass_transform(frozen_default=True, kw_only_default=True)
@@ -196,9 +198,15 @@ class IndexDomain(Domain):
 
 @dataclass(frozen=True)
 class QuorumDomain(Domain):
-    """The minimal quorums of a sort."""
+    """The minimal quorums of a sort, or those of one `kind`."""
 
     sort: SortType
+    kind: type | None = field(default=None, metadata=OPTIONAL)
+
+    @property
+    def cls(self) -> type:
+        """The class that names these quorums: the kind, or else the sort."""
+        return self.kind or self.sort.cls
 
 
 @dataclass(frozen=True)
@@ -396,10 +404,16 @@ class Concat(Expr):
 
 
 class IsQuorum(Expr):
-    """Whether a set contains a quorum of its sort."""
+    """Whether a set contains a quorum of its sort, or of one `kind`."""
 
     members: Expr
     sort: SortType
+    kind: type | None = field(default=None, metadata=OPTIONAL)
+
+    @property
+    def quorums(self) -> QuorumDomain:
+        """The quorums that count."""
+        return QuorumDomain(self.sort, self.kind)
 
 
 class IsMajority(Expr):

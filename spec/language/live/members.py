@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from types import FunctionType
 
 from spec.language import ir
-from spec.language.errors import SpecError
+from spec.language.errors import SpecError, is_shipped
 from spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
 from spec.language.live.functions import Definition, names_of, read_function
 from spec.language.live.marks import KINDS, MARKED_HELPERS, Mark, is_generated, mark_of, mark_within
@@ -147,6 +147,8 @@ class Members:
         owner, protocol = method.owner or object, self._protocol_of(method.owner)
         if issubclass(owner, hidden.owner or object):
             return True
+        if method.kind == hidden.kind == "lemma" and is_shipped(hidden.source.file):
+            return True  # a variant restates a lemma that `prove` adds to it
         varied = self._protocol_of(hidden.owner)
         is_variant = bool(getattr(protocol, "is_variant", False))
         return is_variant and protocol is not varied and issubclass(protocol, varied)

@@ -66,6 +66,7 @@ class _Witness:
         kinds = dict.fromkeys(getattr(self.cls, "dropped_lemmas", ()), "lemma")
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
+        kinds |= dict.fromkeys(getattr(self.cls, "dropped_refinements", ()), "refines")
         kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in PROGRESS_KINDS}
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)

@@ -18,7 +18,7 @@ Set = frozenset
 
 Quorum = frozenset
 """`Quorum[Node]` as an action's parameter: ranges over the minimal quorums of the sort's quorum
-system.
+system. `class Electing(Quorum[Node])` declares a kind of quorum.
 """
 
 if TYPE_CHECKING:

@@ -5,12 +5,12 @@ from __future__ import annotations
 import functools
 from collections.abc import Iterator
 from types import CellType, FunctionType, GeneratorType
-from typing import TypeVar, cast
+from typing import Any, TypeVar, cast, get_args
 
 from spec.language.context import active
 from spec.language.errors import ForbiddenByRule, NotEnabled
 from spec.language.values.containers import sort_key
-from spec.language.values.sorts import Ordered, elements
+from spec.language.values.sorts import Ordered, Sort, elements
 
 T = TypeVar("T")
 S = TypeVar("S")
@@ -72,10 +72,24 @@ def _ascending(candidates: Iterator[T]) -> Iterator[T]:
 _LIST_ITERATOR = type(iter([0]))
 
 
+def members_of_kind(kind: object) -> type[Sort] | None:
+    """The sort Node for `class Electing(Quorum[Node])`. None for anything else."""
+    if isinstance(kind, type) and issubclass(kind, frozenset):
+        match [get_args(base) for base in getattr(kind, "__orig_bases__", ())]:
+            case [(type() as sort,)] if issubclass(sort, Sort):
+                return sort
+    return None
+
+
+def _voters(named: type) -> list[Any]:
+    """The elements of a sort, or of the sort of a kind of quorum."""
+    sort = members_of_kind(named) or named
+    return elements(sort, active().sizes[sort])
+
+
 def quorums(sort: type[S]) -> list[frozenset[S]]:
-    """The minimal quorums of a sort."""
-    context = active()
-    members = elements(sort, context.sizes[sort])
+    """The minimal quorums of a sort, or of a kind of quorum."""
+    context, members = active(), _voters(sort)
     return [context.set_class(members[i] for i in q) for q in context.quorums[sort](len(members))]
 
 
@@ -88,10 +102,9 @@ def subsets(sort: type[S]) -> list[frozenset[S]]:
     ]
 
 
-def is_quorum(members: frozenset[S] | set[S], sort: type[S]) -> bool:
-    """Whether a set contains a quorum of the sort."""
-    context = active()
-    everyone = elements(sort, context.sizes[sort])
+def is_quorum(members: frozenset[S] | set[S], sort: type[S | frozenset[S]]) -> bool:
+    """Whether a set contains a quorum of the sort, or of a kind of quorum."""
+    context, everyone = active(), _voters(sort)
     numbers = {number for number, element in enumerate(everyone) if element in members}
     return any(map(numbers.issuperset, context.quorums[sort](len(everyone))))
 

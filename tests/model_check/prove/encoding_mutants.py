@@ -150,8 +150,9 @@ def _none_while_there_is_one(original: Any) -> Any:
 
 def _quorum_holds_one(original: Any) -> Any:
     def quorum(
-        self: Formulas, members: ir.Expr, sort: Any, frame: Frame, truth: bool, ground: Any
+        self: Formulas, test: ir.IsQuorum, frame: Frame, truth: bool, ground: Any
     ) -> z3.BoolRef:
+        members, sort = test.members, test.sort
         q, x = (
             self.universe.fresh(self.universe.quorum_sort(sort), "q"),
             self.universe.fresh(self.universe.sort(sort), "x"),

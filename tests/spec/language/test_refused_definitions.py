@@ -158,7 +158,7 @@ MEMBERS = [
         "a parameter of `other` has a default value; remove it",
     ),
     (
-        "@action\ndef other(self, q: «Quorum[Role]) -> None:\n    self.flag = True",
+        "@action\ndef other(self, q: Quorum[«Role]) -> None:\n    self.flag = True",
         "`Role` has no quorums; only an unordered sort has quorums, such as Node",
     ),
     (

@@ -16,6 +16,7 @@ from model_check.explore.native.boxes.sweep import Sweep
 from model_check.explore.native.boxes.worker import Looseness
 from model_check.explore.reduction.locality import NotLocal
 from spec.language import IonianError, Protocol, Scope
+from spec.language.protocol import kind_names
 
 _ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
 """A trial begins no round after the first number, and the pilot gives up at the second."""
@@ -43,6 +44,8 @@ def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
     for name, sort in protocol.sort_names().items():
         if name in sizes:  # a sort may be switched off
             sizes[name] = min(sizes[name], 1 if sort.position else 2 if sort.ordered else 3)
+    for name in kind_names(protocol.ir):
+        sizes.pop(name, None)
     try:
         small = spec(Scope(**sizes), without=tuple(protocol.without))
         if small.scope == protocol.scope:

@@ -220,7 +220,7 @@ class Translator(Values):
                 self.writer.when("read_anew(notes, UNDEFINED) == STOPPED", "break")
             if isinstance(binder.domain, ir.QuorumDomain):
                 table = self.writer.table(
-                    f"QUORUMS_{binder.domain.sort.name}", self.quorum_masks(binder.domain.sort)
+                    f"QUORUMS_{binder.domain.cls.__name__}", self.quorum_masks(binder.domain)
                 )
                 self.writer.line(f"{local} = {table}[{local}]")
             yield
@@ -232,8 +232,8 @@ class Translator(Values):
         match domain:
             case ir.SortDomain(type=type_):
                 return self.layout.size(type_)
-            case ir.QuorumDomain(sort=sort):
-                return len(self.quorum_masks(sort))
+            case ir.QuorumDomain():
+                return len(self.quorum_masks(domain))
             case ir.SubsetDomain(sort=sort):
                 return 1 << self.layout.size(sort)
             case ir.IndexDomain(sequence=sequence):

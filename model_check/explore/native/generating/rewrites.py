@@ -72,7 +72,7 @@ def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
     match e.operator, e.binders, e.body:
         case (
             "any",
-            (ir.Binder(name=quorum, domain=ir.QuorumDomain(sort=sort), filters=()),),
+            (ir.Binder(name=quorum, domain=ir.QuorumDomain(sort=sort, kind=kind), filters=()),),
             ir.Quantifier(operator="all", binders=(ir.Binder(filters=()) as member,), body=test),
         ):
             over_quorum = member.domain == ir.SetDomain(ir.Name(type=SetType(sort), name=quorum))
@@ -82,7 +82,7 @@ def as_quorum_test(e: ir.Quantifier) -> ir.IsQuorum | None:
                 members = ir.SetComprehension(
                     type=SetType(sort), element=element, binders=(binder,)
                 )
-                return ir.IsQuorum(type=BOOL, members=members, sort=sort)
+                return ir.IsQuorum(type=BOOL, members=members, sort=sort, kind=kind)
     return None
 
 

@@ -28,7 +28,6 @@ from spec.language.types import (
     RecordType,
     SeqType,
     SetType,
-    SortType,
     Type,
     WindowType,
 )
@@ -594,17 +593,16 @@ class Values:
         return f"({left} & ~{right})" if e.operator == "-" else f"({left} {e.operator} {right})"
 
     def _IsQuorum(self, e: ir.IsQuorum) -> str:
-        masks = self.quorum_masks(e.sort)
+        masks = self.quorum_masks(e.quorums)
         wins = [int(any(q & ~m == 0 for q in masks)) for m in range(1 << self.layout.size(e.sort))]
-        return f"({self.writer.table(f'WINS_{e.sort.name}', wins)}[{self.value(e.members)}] != 0)"
+        table = self.writer.table(f"WINS_{e.quorums.cls.__name__}", wins)
+        return f"({table}[{self.value(e.members)}] != 0)"
 
     def _IsMajority(self, e: ir.IsMajority) -> str:
         members, of = self.atom(e.members), self.atom(e.of)
         return f"(2 * count_bits({members} & {of}) > count_bits({of}))"
 
-    def quorum_masks(self, sort: SortType) -> list[int]:
-        """The minimal quorums of a sort as masks."""
-        size = self.layout.size(sort)
-        return [
-            sum(1 << i for i in q) for q in self.layout.protocol.context.quorums[sort.cls](size)
-        ]
+    def quorum_masks(self, quorums: ir.QuorumDomain) -> list[int]:
+        """Some minimal quorums as masks."""
+        system = self.layout.protocol.context.quorums[quorums.cls]
+        return [sum(1 << i for i in q) for q in system(self.layout.size(quorums.sort))]

@@ -1,0 +1,156 @@
+"""Proves a subclass of a shipped spec with the lemmas of that spec's proof.
+
+The subclass and the proof become the two bases of one class, which the prover treats like any
+other. So an inherited lemma is proved again for the new steps, and is never taken on trust.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from model_check.behaviour.specs import find_protocol
+from model_check.prove.inheritance import Inheritance
+from model_check.prove.ledger import read_ledger, users_of
+from model_check.prove.proof import Proof, check_provable, prove
+from model_check.prove.sort_order import default_order
+from model_check.prove.switched_off import provable_part
+from proofs import SHIPPED, shipped_proof
+from spec.language import Protocol, SpecError
+from spec.language.errors import is_shipped
+from spec.language.live.marks import is_generated
+from spec.language.live.reading import reading_of
+from spec.language.protocol import joined_class
+
+Load = Callable[[], type[Protocol]]
+
+
+def prove_with_inherited(load: Load, **options: Any) -> Proof:
+    """Like `prove`, but a subclass of a shipped spec gets that spec's lemmas."""
+    spec = load()
+    if (name := shipped_base(spec)) is None:
+        return prove(load, **options)
+    inherited = Inheritance(name, find_protocol(name), spec)
+    try:
+        check_provable(provable_part(partial(with_inherited, load)))
+    except SpecError as error:
+        return replace(prove(load, **options), inherited=replace(inherited, obstacle=str(error)))
+    proof = replace(prove(partial(with_inherited, load), **options), inherited=inherited)
+    if not proof.open or proof.stopped or proof.verdict == "violated" or proof.selection.actions:
+        return proof
+    dropped = _dispensable(proof, inherited)
+    if not dropped:
+        return proof
+    is_alone = set(dropped) == set(inherited.lemmas_in(proof.protocol))
+    second = prove(load if is_alone else partial(with_inherited, load, dropped), **options)
+    if second.open and not second.stopped:
+        return proof
+    seconds = proof.seconds + second.seconds
+    return replace(second, seconds=seconds, inherited=replace(inherited, dropped=dropped))
+
+
+def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
+    """The inherited lemmas without which a second attempt may succeed."""
+    lemmas = inherited.lemmas_in(proof.protocol)
+    lost, more = set[str](), {outcome.obligation.lemma for outcome in proof.open}
+    if any(f.result == "sat" and f.obligation.lemma not in lemmas for f in proof.open):
+        return ()  # fewer lemmas cannot exclude that step
+    while more - lost:
+        lost |= more
+        more = {
+            f.obligation.lemma for f in proof.outcomes if any(map(lost.intersection, f.support))
+        }
+    if set(proof.selection.lemmas) & set(lemmas):
+        return ()
+    if lost <= set(lemmas):
+        return tuple(name for name in lemmas if name in lost)
+    # The class may have a whole proof of its own.
+    has_lemmas = any(claim.topic for claim in inherited.own.ir.properties)
+    return lemmas if has_lemmas or proof.selection.lemmas else ()
+
+
+def shipped_base(spec: type[Protocol]) -> str | None:
+    """The name of the nearest base with a shipped proof. None if the class has its lemmas."""
+    modules = [base.__module__ for base in spec.__mro__]
+    if is_shipped(spec.ir.place.file) or any(module.startswith("proofs.") for module in modules):
+        return None
+    if spec.ir is not reading_of(spec).ir:
+        return None  # a program has changed the IR, and a new class would lose that change
+    names = {f"spec.{name.replace('-', '_')}": name for name in SHIPPED}
+    return next((names[module] for module in modules if module in names), None)
+
+
+def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
+    """A class with the lemmas of its shipped base, if any. Raises SpecError if they do not fit."""
+    spec = load()
+    if (name := shipped_base(spec)) is None:
+        return spec
+    proof = shipped_proof(name)
+    _refuse_clashes(spec, proof)
+    idle = (name for name in _only_for(proof, spec.dropped_refinements) if not hasattr(spec, name))
+    settings = {
+        "dropped_lemmas": (*proof.dropped_lemmas, *spec.dropped_lemmas, *dropped, *idle),
+        "counting_facts": (*proof.counting_facts, *spec.counting_facts),
+        "optional_parts": vars(spec).get("optional_parts", ()),
+        "default_scope": spec.default_scope,
+        "leaves_out": spec.leaves_out,
+        "theorems": (*(t for t in proof.theorems if t not in spec.theorems), *spec.theorems),
+        "order": spec.order or _order(spec, proof),
+    }
+    try:
+        joined = joined_class(spec, (spec, proof), settings)
+    except SpecError:
+        # The class replaces an action to which the proof adds history. So the proof must call it.
+        joined = joined_class(spec, (proof, spec), settings)
+    _refuse_changes(spec, joined)
+    known = {claim.name for claim in joined.ir.properties}
+    if lost := set(proof.theorems) & set(joined.theorems) - known:
+        joined.theorems = tuple(name for name in joined.theorems if name not in lost)
+    return joined
+
+
+def _only_for(proof: type[Protocol], refinements: Collection[str]) -> list[str]:
+    """The lemmas that, by a proof's ledger, serve nothing but some refinements."""
+    hints, found = read_ledger(proof) if refinements else {}, []
+    for lemma in (claim.name for claim in proof.ir.properties if claim.topic):
+        users = {obligation.lemma for obligation in users_of(lemma, hints)}
+        if users and users.issubset(refinements):
+            found.append(lemma)
+    return found
+
+
+def _order(spec: type[Protocol], proof: type[Protocol]) -> tuple[type, ...]:
+    own = (sort.cls for sort in default_order(spec.ir))
+    return tuple(dict.fromkeys((*proof.order, *own)))
+
+
+def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
+    """Python would let one of two members with the same name stand for both."""
+    shared = [base for base in spec.__mro__ if base in proof.__mro__]
+    lemmas = {p.name for p in spec.ir.properties if p.topic}
+    lemmas &= {p.name for p in proof.ir.properties if p.topic}
+    for name in sorted(
+        _members(spec.__mro__) & _members(proof.__mro__) - _members(shared) - lemmas
+    ):
+        raise spec.ir.place.error(f"the proof has its own `{name}`; rename yours")
+
+
+def _members(classes: Collection[type]) -> set[str]:
+    members = (item for cls in classes for item in vars(cls).items())
+    names = {name for name, member in members if not is_generated(member)}
+    names.update(*(getattr(cls, "__annotations__", ()) for cls in classes))
+    return {name for name in names if not name.startswith("__")} - {"rests_on", "side_conditions"}
+
+
+def _refuse_changes(spec: type[Protocol], joined: type[Protocol]) -> None:
+    """The joined class must offer the same steps, and make the same claims."""
+    parameters = {action.name: action.parameters for action in (joined.ir.init, *joined.ir.actions)}
+    for action in (spec.ir.init, *spec.ir.actions):
+        if parameters.get(action.name) != action.parameters:
+            found = f"the proof adds history to `{action.name}`"
+            raise action.place.error(f"{found}; keep its parameters, or call super() in it")
+    for claim in spec.ir.safety_properties:
+        if claim not in joined.ir.properties:
+            raise claim.place.error(f"the proof has its own `{claim.name}`; rename yours")

@@ -1,0 +1,61 @@
+"""docs/write-a-variant.md shows what Ionian prints, and is enough for variants from papers."""
+
+import re
+
+import pytest
+
+from ionian import prove
+from ionian.cli.main import run
+from tests.docs.pages import DOCS
+
+PAGE = (DOCS / "write-a-variant.md").read_text(encoding="utf-8")
+PROMISED, FLEXIBLE = re.findall(r"```python\n(.*?)```", PAGE, flags=re.DOTALL)
+EXAMPLE = (DOCS.parent / "examples/variants/flexible_paxos.py").read_text(encoding="utf-8")
+SESSIONS = [
+    pytest.param(
+        command, shown, id=command, marks=pytest.mark.long if "prove pro" in command else ()
+    )
+    for command, shown in re.findall(r"^\$ ionian (.+)\n((?:\w.+\n)+)", PAGE, flags=re.MULTILINE)
+]
+
+
+def test_the_page_quotes_the_example():
+    assert EXAMPLE.endswith(FLEXIBLE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("command", "shown"), SESSIONS)
+def test_a_command_prints_what_is_shown(command, shown, tmp_path, monkeypatch, capsys):
+    (tmp_path / "promised.py").write_text(PROMISED)
+    monkeypatch.chdir(tmp_path if "promised" in command else DOCS.parent)
+    alone = "--jobs" if command.startswith("prove") else "--workers"
+    assert run([*command.split(), alone, "1"]) == ("VIOLATED" in shown)
+    assert set(shown.splitlines()) <= set(capsys.readouterr().out.splitlines())
+
+
+@pytest.mark.long
+def test_flexible_paxos_is_wrong_if_its_quorums_need_not_meet(load_spec):
+    spec = load_spec(re.sub(r".*meeting_quorums.*\n", "", EXAMPLE)).FlexiblePaxos
+    result = prove(spec, timeout=4)
+    assert ("phase_2a", "proposals_are_safe") in [(o.action, o.lemma) for o in result.open]
+    assert result.verdict == "violated"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("command", "status"),
+    [
+        ("check pre_vote.py", 0),
+        ("check transfer.py", 0),
+        ("prove transfer.py", 0),
+        ("check flexible_raft.py", 0),
+        ("check flexible_raft.py --storing 3 --electing 2", 1),
+        ("check fast_paxos.py", 0),
+        ("check fast_paxos.py --acceptors 3 --fast 2", 1),
+        ("check made_simple.py", 1),
+    ],
+)
+def test_a_variant_from_a_paper_gets_its_verdict(command, status, monkeypatch, capsys):
+    monkeypatch.chdir(DOCS.parent / "tests/data/variants")
+    assert run(command.split()) == status
+    assert "warning" not in capsys.readouterr().out
