@@ -20,9 +20,12 @@ async def race(*works: Coroutine[object, None, object]) -> None:
             task.cancel()
         # A call may be cancelled twice, by its client and its deadline. Its tasks still tidy up.
         outcomes = await asyncio.shield(asyncio.gather(*tasks, return_exceptions=True))
-    for outcome in outcomes:
-        if isinstance(outcome, Exception):
-            raise outcome
+    errors = [outcome for outcome in outcomes if isinstance(outcome, Exception)]
+    # An error refers to this frame. If that referred back, the whole call would stay in memory
+    # until the next full collection.
+    del tasks, task, outcomes
+    if errors:
+        raise errors.pop(0)
 
 
 async def forever() -> None:

@@ -76,6 +76,7 @@ class WatchStream:
             self._watchers.lagging.remove(self._behind)
             for watcher in self._by_id.values():
                 self._watchers.discard(watcher)
+            self._by_id.clear()  # they refer to this stream, and a cycle is freed only much later
 
     # --- Requests
 

@@ -23,9 +23,9 @@ UNCHECKED = H2Configuration(
 
 
 @contextmanager
-def member(root, tls=(), **limits):
+def member(root, tls=(), prelude="pass", **limits):
     program = (
-        "from functools import partial; from ionian.serve.start import flags; "
+        f"{prelude}; from functools import partial; from ionian.serve.start import flags; "
         f"flags.Limits = partial(flags.Limits, **{limits}); "
         "from ionian.__main__ import main; main()"
     )

@@ -4,6 +4,7 @@ import ctypes
 import gzip
 import re
 import shutil
+import signal
 import socket
 import ssl
 import struct
@@ -117,6 +118,25 @@ def test_cancellations_have_no_limit(node):
         call.send(framed(PUT), ends=True)
         assert call.status() == "0 OK"
     until(lambda: node.metric(CALLS) == 0)
+
+
+@pytest.mark.slow
+def test_an_ended_watch_needs_no_collector(tmp_path):
+    """A full collection is rare, so cycles would add up to hundreds of megabytes."""
+    count = "lambda *_: print('garbage', gc.collect(), flush=True)"
+    prelude = f"import gc, signal; gc.disable(); signal.signal(signal.SIGUSR1, {count})"
+    with member(tmp_path, prelude=prelude) as node:
+        with Call(node, "Watch/Watch") as call:
+            streams = [call.another("Watch/Watch", framed(WATCH), ends=False) for _ in range(200)]
+            call.send(b"")
+            until(lambda: node.metric(WATCHERS) == 200)
+            for stream in streams[:100]:  # the others end with their connection
+                call.h2.reset_stream(stream)
+            call.send(b"")
+            until(lambda: node.metric(WATCHERS) == 100)
+        until(lambda: node.metric(CALLS) == 0)
+        node.process.send_signal(signal.SIGUSR1)
+        assert int(until(lambda: re.search(r"garbage (\d+)\n", node.log.read_text()))[1]) < 1000
 
 
 def test_the_limit_on_calls(node, client):

@@ -72,9 +72,9 @@ class Stream:
         )
         self.is_endless = scope["path"].endswith(ENDLESS_PATHS)
         self._wants_body = scope["method"] != "HEAD"
-        task = self._task = asyncio.current_task()
-        assert task is not None
-        site.tasks.add(task)
+        self._task = asyncio.current_task()
+        assert self._task is not None
+        site.tasks.add(self._task)
         try:
             await application(scope, self._receive, self._send)
         except ConnectionError:
@@ -83,8 +83,8 @@ class Stream:
             logger.exception("a request for %r has failed", scope["path"])
             self._reset(ngh2.ErrorCode.INTERNAL_ERROR)
         finally:
-            site.tasks.remove(task)
-            self._task = None
+            site.tasks.remove(self._task)
+            self._task = None  # it keeps its cancellation, and that keeps this frame
             self.is_endless = False
             self.close()
             self._owner.finish_call()
