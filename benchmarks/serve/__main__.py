@@ -1,4 +1,7 @@
-"""Measures three members of `ionian serve` beside three of etcd. Both keep their defaults."""
+"""Measures three members of `ionian serve` beside three of etcd. Both keep their defaults.
+
+`python -m benchmarks.serve rates` measures only the rates, which takes about a minute.
+"""
 
 from __future__ import annotations
 
@@ -8,8 +11,8 @@ import sys
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Sequence
-from contextlib import ExitStack
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from statistics import median
@@ -22,8 +25,10 @@ from benchmarks.serve.clusters import ETCD, IONIAN, NO_ETCD, Cluster, until
 from benchmarks.serve.load import NO_H2LOAD, Client, rate
 
 PAGE = page.ROOT / "docs" / "serve.md"
-_LOADS = {("writes", 1): 0.7, ("writes", 64): 1.0, ("reads", 1): 0.7, ("reads", 64): 0.9}
+_LOADS = {("writes", 1): 0.7, ("writes", 64): 1.0, ("reads", 1): 0.7, ("reads", 64): 1.3}
 """By kind and outstanding calls: the share of etcd's rate that Ionian aims at."""
+_PROGRAMS = (IONIAN, ETCD)
+_COLUMNS = ["", "Ionian", "etcd", "ratio"]
 _ELECTION_TIMEOUT = 1.0
 _SECTION = """## Speed
 
@@ -115,21 +120,26 @@ async def _many_keys(cluster: Cluster, figures: Figures, keys: int) -> None:
     figures.elections = _term(cluster) - term
 
 
-async def _measure(effort: Effort, root: Path) -> list[Figures]:
+@contextmanager
+def _after_rates(effort: Effort, root: Path, found: list[Figures]) -> Iterator[list[Cluster]]:
     """The servers take turns, so that a change in the machine's speed reaches both."""
-    programs = (IONIAN, ETCD)
-    found = [Figures() for _ in programs]
-    for number, program in enumerate(programs):
-        with Cluster(program, root / f"large-{number}", 3) as cluster:
-            await _many_keys(cluster, found[number], effort.keys)
     with ExitStack() as opened:
         clusters = [
             opened.enter_context(Cluster(program, root / f"small-{number}", 3))
-            for number, program in enumerate(programs)
+            for number, program in enumerate(_PROGRAMS)
         ]
         for load in [*_LOADS] * effort.rounds:
             for cluster, figures in zip(clusters, found, strict=True):
                 _rate(cluster, figures, load, effort)
+        yield clusters
+
+
+async def _measure(effort: Effort, root: Path) -> list[Figures]:
+    found = [Figures() for _ in _PROGRAMS]
+    for number, program in enumerate(_PROGRAMS):
+        with Cluster(program, root / f"large-{number}", 3) as cluster:
+            await _many_keys(cluster, found[number], effort.keys)
+    with _after_rates(effort, root, found) as clusters:
         for _ in range(effort.kills):
             for cluster, figures in zip(clusters, found, strict=True):
                 await _failover(cluster, figures)
@@ -142,16 +152,19 @@ def _row(name: str, values: Sequence[float], digits: int = 0) -> page.Row:
     return (name, f"{ours:,.{digits}f}", f"{theirs:,.{digits}f}", ratio)
 
 
-def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
+def _rate_rows(both: Sequence[Figures]) -> list[page.Row]:
     rows = [
         _row(f"{kind}/s, {n} outstanding", [median(f.rates[kind, n]) for f in both])
         for kind, n in _LOADS
     ]
     costs = [median(f.costs["writes", 64]) * 1e6 for f in both]
+    return [*rows, _row("processor µs/write, 64 outstanding", costs)]
+
+
+def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
     failovers = [median(f.failovers) for f in both]
     return [
-        *rows,
-        _row("processor µs/write, 64 outstanding", costs),
+        *_rate_rows(both),
         _row(f"failover, s, median of {effort.kills}", failovers, 2),
         _row(f"{effort.keys:,} keys: peak MB", [f.memory / 1e6 for f in both]),
         _row("slowest write while loading, s", [f.slowest_write for f in both], 2),
@@ -179,20 +192,34 @@ def _print_targets(ours: Figures, theirs: Figures) -> None:
     )
 
 
-def measure(quick: bool) -> tuple[str, bool]:
-    """The section of the page."""
+def _check_programs() -> None:
     if shutil.which(ETCD[0]) is None:
         raise page.BenchmarkError(NO_ETCD)
     if shutil.which("h2load") is None:
         raise page.BenchmarkError(NO_H2LOAD)
+
+
+def measure_rates(_: bool) -> tuple[str, bool]:
+    """The first rows of the table."""
+    _check_programs()
+    both = [Figures() for _ in _PROGRAMS]
+    with tempfile.TemporaryDirectory() as root, _after_rates(FULL, Path(root), both):
+        return page.table(_COLUMNS, _rate_rows(both)), False
+
+
+def measure(quick: bool) -> tuple[str, bool]:
+    """The section of the page."""
+    _check_programs()
     effort = QUICK if quick else FULL
     with tempfile.TemporaryDirectory() as root, asyncio.Runner(loop_factory=uvloop.Loop) as runner:
         both = runner.run(_measure(effort, Path(root)))
     _print_targets(*both)
     version = page.call([*ETCD, "--version"]).split()[2]
-    table = page.table(["", "Ionian", "etcd", "ratio"], _rows(both, effort))
+    table = page.table(_COLUMNS, _rows(both, effort))
     return _SECTION.format(table=table, machine=page.conditions(etcd=version)), False
 
 
 if __name__ == "__main__":
+    if sys.argv[1:] == ["rates"]:
+        sys.exit(page.publish(PAGE, measure_rates, []))
     sys.exit(page.publish(PAGE, measure))
