@@ -98,6 +98,11 @@ class Connection(asyncio.BufferedProtocol):
         self.silence += 1
         self.send(Ping())
 
+    @property
+    def has_more(self) -> bool:
+        """Whether bytes have arrived beyond the frames that were passed on."""
+        return bool(self._buffer)
+
     def was_amid_frame(self) -> bool:
         """Whether a part of a frame has arrived since the last call."""
         found, self._is_amid_frame = self._is_amid_frame, False

@@ -43,7 +43,8 @@ class Dialing:
 class Handlers:
     """What the connections need of their node. The first two may raise BadPeer."""
 
-    receive: Callable[[int, Frame], None]
+    receive: Callable[[int, Frame, bool], None]
+    """It is also told whether more has arrived already."""
     receive_snapshot: Callable[[int, Connection], Awaitable[None]]
     connected: Callable[[int], None]
     trouble: Callable[[], str]
@@ -285,7 +286,7 @@ class Peers:
 
     def _handle(self, peer: int, connection: Connection, frame: Frame) -> None:
         if type(frame) is not Greeting:
-            self._handlers.receive(peer, frame)
+            self._handlers.receive(peer, frame, connection.has_more)
             return
         self._admission.admit(frame)
         if frame.roster.moves:  # it may wait for this, at an address that this node does not know

@@ -148,7 +148,7 @@ class Driver:
             deliver=self._deliver,
         )
         receive_snapshot = self._transfers.receive
-        handlers = Handlers(self.receive, receive_snapshot, self._connected, self.trouble, describe)
+        handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, describe)
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
         self.hearing = Hearing(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
@@ -317,6 +317,17 @@ class Driver:
         """Send a frame that earlier releases do not know."""
         if node == self.id or not self.peers.is_earlier_release(node):
             self.send(node, frame)
+
+    def _arrive(self, peer: int, frame: frames.Frame, has_more: bool) -> None:
+        """The work for a lone frame follows at once, which saves a turn of the event loop."""
+        if has_more or self._is_awake:
+            self.receive(peer, frame)
+            return
+        self._is_awake = True
+        try:
+            self.receive(peer, frame)
+        finally:
+            self._work()
 
     def receive(self, peer: int, frame: frames.Frame) -> None:
         """Handle a frame of an accepted peer. Raises BadPeer."""

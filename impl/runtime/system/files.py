@@ -12,7 +12,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from impl.runtime.system import forks
+from impl.runtime.system import forks, links
 
 _MOST_AT_ONCE = 1 << 30
 """Systems read and write less than 2 GiB in one call."""
@@ -101,7 +101,7 @@ class Files:
     def sync(self, descriptor: int) -> None:
         """Make the content durable. That of a deleted file never is."""
         _sync(descriptor, data_only=True)
-        if os.fstat(descriptor).st_nlink == 0:
+        if links.is_deleted(descriptor):
             raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")
 
 

@@ -1,0 +1,37 @@
+"""Asks whether an open file still has a name, without asking for its times.
+
+Once a program has seen a file's times, Linux 6.13 and later store a new time at the very next
+write. So an `fstat` after each sync would make each sync write the inode, too.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import sys
+
+_AT_EMPTY_PATH = 0x1000
+_STATX_NLINK = 4
+_statx = getattr(ctypes.CDLL(None), "statx", None) if sys.platform == "linux" else None
+
+
+class _Answer(ctypes.Structure):
+    """Linux's `struct statx`. It is the same on all processors."""
+
+    _fields_ = (
+        ("mask", ctypes.c_uint32),
+        ("block_size", ctypes.c_uint32),
+        ("attributes", ctypes.c_uint64),
+        ("links", ctypes.c_uint32),
+        ("rest", ctypes.c_char * 236),
+    )
+
+
+def is_deleted(descriptor: int) -> bool:
+    """Raises OSError."""
+    if _statx is not None:
+        answer = _Answer()
+        status = _statx(descriptor, b"", _AT_EMPTY_PATH, _STATX_NLINK, ctypes.byref(answer))
+        if status == 0 and answer.mask & _STATX_NLINK:
+            return not answer.links
+    return os.fstat(descriptor).st_nlink == 0
