@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from functools import partial
 from importlib import import_module
@@ -9,10 +10,11 @@ from typing import Final, NoReturn
 
 from model_check.symbolic.paths.replay import Inputs
 from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import Obligation, Settings, Subject
+from model_check.symbolic.proving.obligations import ANY_NODE, Obligation, Settings, Subject
 from model_check.symbolic.proving.prover import unfit
 from model_check.symbolic.proving.replays import replay
 from model_check.symbolic.proving.results import CodeProof
+from model_check.symbolic.values.shares import rank_of
 from model_check.symbolic.values.signals import Undecided
 from spec.language import IonianError
 
@@ -65,15 +67,30 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
         AssertionError: The call breaks a claim.
         IonianError: There is no such call, or the state does not satisfy the invariant.
     """
-    obligations = {(o.node, o.name): o for o in subject_of(name, nodes).obligations}
-    if (node, call) not in obligations:
+    obligations = {o.name: o for o in subject_of(name, nodes).obligations}
+    if call not in obligations or node not in range(nodes + 1):
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
-    found = replay(obligations[node, call], inputs)
+    found = replay(obligations[call], inputs if node == ANY_NODE else _at_node(node, inputs))
     if found.broken is not None:
         story = [f"{label}: {text}" for label, text in found.run.lines]
         raise AssertionError("\n".join([f"This claim fails: {found.broken.sentence}", *story]))
     if not found.has_passed:
         raise IonianError("these inputs give no state that satisfies the invariant")
+
+
+def _at_node(node: int, inputs: Inputs) -> Inputs:
+    """Release 0.3.0 named inputs by ids. Now they have places, and the own node has place 0."""
+
+    def place(found: re.Match[str]) -> str:
+        other = int(found[0])
+        return str(0 if other == node else other if other < node else other - 1)
+
+    def renamed(label: str) -> str:
+        ids = r"(?<=\[)\d+(?=\])" if "spec." in label else r"(?<=\bp)\d+(?=\.)"
+        return re.sub(ids, place, label)
+
+    fixed = {"node": node, "node#2": node, "rank of config.max_drift": rank_of(0.05)}
+    return {**fixed, **{renamed(label): value for label, value in inputs.items()}}
 
 
 def reproduction(proof: CodeProof) -> str:

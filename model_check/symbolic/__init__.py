@@ -14,6 +14,6 @@ The folders, from the bottom up:
 - `values/`: numbers, lists, sets and dicts that stand for many values at once.
 - `paths/`: follows one path and asks Z3, or replays it on plain inputs.
 - `code/`: gives the functions bodies that can take such values, for the time of a proof.
-- `shapes.py`: arbitrary objects. `spec/`: the steps of a spec on the same values.
+- `shapes/`: arbitrary objects. `spec/`: the steps of a spec on the same values.
 - `proving/`: obligations, their outcomes, and a whole proof.
 """

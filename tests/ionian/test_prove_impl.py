@@ -73,8 +73,7 @@ def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp
     assert all(assumption in out for assumption in result["assumptions"])
     assert len(out.splitlines()) < 24
     assert {(o["node"], o["status"], o["reused"]) for o in result["obligations"]} == {
-        (1, "proved", False),
-        (2, "proved", False),
+        (0, "proved", False)
     }
 
     assert run(["prove", "impl", "paxos", "--nodes", "2", "--full"]) == 0
@@ -126,7 +125,7 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
     assert ended.returncode == 3, ended.stderr
     assert f"impl/paxos/acceptor.py:{line}: `print` has no model" in ended.stdout
     assert "to do: remove it, or write it in Python that has a model" in ended.stdout
-    assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 2 of 36 obligations are open\n")
+    assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 1 of 23 obligations are open\n")
 
 
 @pytest.mark.parametrize(
@@ -173,15 +172,12 @@ def test_the_bars_and_the_report_of_an_interrupted_proof():
             raise KeyboardInterrupt
 
     result = CodeProofResult(prove_code("paxos", 2, Settings(seed=7), note))
-    assert shown[-1][:2] == [
-        f"node 1 [#{'.' * 19}] 1 of 18; next: acceptor, Accept",
-        f"node 2 [{'.' * 20}] 0 of 18; next: acceptor, Prepare",
-    ]
+    assert shown[-1][0] == f"[{'.' * 20}] 1 of 23; next: config"
     assert str(result).startswith(
-        "INCONCLUSIVE  impl/paxos: interrupted; 35 of 36 obligations are open\n"
+        "INCONCLUSIVE  impl/paxos: interrupted; 22 of 23 obligations are open\n"
     )
     assert "next: ionian prove impl paxos --nodes 2 --seed 7 (" in str(result)
-    assert result.to_json()["unfinished"][0] == {"call": "acceptor, Accept", "node": 1}
+    assert result.to_json()["unfinished"][0] == {"call": "config", "node": 0}
 
 
 @pytest.mark.slow
@@ -195,7 +191,7 @@ def test_a_worker_that_dies_leaves_its_obligation_open():
             threading.Timer(0.2, worker.kill).start()
 
     proof = prove_code("paxos", 1, Settings(jobs=1), kill_the_worker)
-    assert (proof.verdict, len(proof.outcomes)) == ("inconclusive", 18)
+    assert (proof.verdict, len(proof.outcomes)) == ("inconclusive", 23)
     assert "process ended (SIGKILL" in next(iter(proof.doubts)).reason
 
 

@@ -1,10 +1,12 @@
-"""Which values each field of a machine may hold. A new field in `impl/paxos` needs a line here.
+"""Which values each field of a machine may hold. A field that a clause reads needs a line here.
 
 A proof starts from any values of these shapes that satisfy `invariant.py`, and checks the shapes
-again after each call. `model_check/symbolic/shapes.py` has all shapes.
+again after each call. `model_check/symbolic/shapes/` has all shapes, and infers the missing ones.
 """
 
 from __future__ import annotations
+
+from collections.abc import Sequence
 
 from impl.paxos import AcceptorState, Ballot, Phase, Promise, Proposal, ProposerState, Ready
 from model_check.symbolic.shapes import (
@@ -12,6 +14,7 @@ from model_check.symbolic.shapes import (
     CONSTANT,
     GIVEN,
     NUMBER,
+    Among,
     AtLeast,
     DictOf,
     OneOf,
@@ -24,18 +27,10 @@ from model_check.symbolic.shapes import (
     TupleOf,
 )
 
-ADVICE = "give the field a shape in conformance/paxos/proof/fields.py (proofs/code.md says how)"
+ADVICE = (
+    "give the field a shape in conformance/paxos/proof/fields.py, and a clause (proofs/code.md)"
+)
 
-CONFIG: Table = {
-    "id": CONSTANT,
-    "proposers": CONSTANT,
-    "acceptors": CONSTANT,
-    "learners": CONSTANT,
-    "quorums": CONSTANT,
-    "is_quorum": CONSTANT,
-    "retry_ticks": AtLeast(1),
-    "backoff_ticks": AtLeast(1),
-}
 RECEIVER: Table = {
     "config": CONSTANT,
     "_senders": CONSTANT,
@@ -57,15 +52,19 @@ def _machine(state: Shape) -> Table:
 class Fields:
     """The shapes that depend on the ids of the nodes."""
 
-    def __init__(self, members: tuple[int, ...]) -> None:
-        node = AtLeast(1, at_most=len(members))
-        self.ballot = Record(Ballot, round=AtLeast(1), proposer=node)
+    def __init__(self, proposers: Sequence[int], acceptors: Sequence[int]) -> None:
+        proposer = Among(*proposers)
+        self.ballot = Record(Ballot, round=AtLeast(1), proposer=proposer)
         self.vote = Optional(Record(Proposal, ballot=self.ballot, value=BYTES))
         self.acceptor = _machine(
             Record(AcceptorState, max_bal=Optional(self.ballot), max_vote=self.vote)
         )
         promise = Record(
-            Promise, ballot=self.ballot, sender=node, receiver=node, highest_vote=self.vote
+            Promise,
+            ballot=self.ballot,
+            sender=Among(*acceptors),
+            receiver=proposer,
+            highest_vote=self.vote,
         )
         self.proposer: Table = {
             **_machine(Record(ProposerState, round=AtLeast(0))),
@@ -75,12 +74,12 @@ class Fields:
             "chosen": self.vote,
             "_value": BYTES,
             "_proposed": BYTES,
-            "_promises": DictOf(members, promise),
-            "_accepted": SetOf(members),
+            "_promises": DictOf(acceptors, promise),
+            "_accepted": SetOf(acceptors),
             "_highest_seen": Optional(self.ballot),
             "_refusals": AtLeast(0),
             "_wait": NUMBER,
         }
         self.learner: Table = {**RECEIVER, "chosen": self.vote, "_votes": GIVEN}
-        self.tally = TupleOf(BYTES, SetOf(members))
+        self.tally = TupleOf(BYTES, SetOf(acceptors))
         """What a learner keeps for a ballot."""

@@ -24,7 +24,7 @@ from impl.paxos import (
 from model_check.symbolic.proving.obligations import Invariant
 from model_check.symbolic.values.choices import cases_of, if_present, is_none, mapped, same
 from model_check.symbolic.values.run import Fact
-from model_check.symbolic.values.tables import entries_of, members_of
+from model_check.symbolic.values.tables import elements_of, entries_of
 from model_check.symbolic.values.terms import all_of, any_of, implies, not_
 
 ACCEPTOR = Invariant[World[Acceptor]]()
@@ -99,7 +99,7 @@ def proposer_knows_its_proposals(w: World[Proposer]) -> Fact:
     proposed = p._proposed
 
     def is_known(m: Any) -> bool:
-        is_its_own = m.ballot % len(w.members) == w.me - 1
+        is_its_own = w.names.belongs_to(w.me, m.ballot)
         is_present = all_of(m.ballot == own, not_(is_idle))
         return implies(
             is_its_own,
@@ -108,6 +108,12 @@ def proposer_knows_its_proposals(w: World[Proposer]) -> Fact:
         )
 
     return w.spec.each("accepts", is_known)
+
+
+@PROPOSER.clause()
+def value_is_the_clients(w: World[Proposer]) -> bool:
+    """A proposer that is not idle holds the value of its client."""
+    return any_of(is_in(w, Phase.IDLE), w.machine._value == w.clients_value)
 
 
 @PROPOSER.clause()
@@ -130,14 +136,14 @@ def promises_are_for_the_ballot(w: World[Proposer]) -> Facts:
 def phase_1_ends_at_a_quorum(w: World[Proposer]) -> bool:
     """In phase 1, the proposer has the promises of no quorum yet."""
     count = sum(present for _, (present, _) in entries_of(w.machine._promises))
-    return implies(is_in(w, Phase.PREPARING), 2 * count <= len(w.members))
+    return implies(is_in(w, Phase.PREPARING), 2 * count <= len(w.config.acceptors))
 
 
 @PROPOSER.clause()
 def counted_votes_were_cast(w: World[Proposer]) -> Facts:
     """Each vote that the proposer counts was cast in its ballot, for its value."""
     p = w.machine
-    for acceptor, present in members_of(p._accepted).items():
+    for present, acceptor in elements_of(p._accepted):
         yield implies(is_in(w, Phase.PREPARING), not_(present))
         vote = Accepted(own_ballot(w), acceptor, w.me, p._proposed)
         yield w.has_sent(vote, all_of(present, not_(is_in(w, Phase.IDLE))))
@@ -151,5 +157,5 @@ def tallied_votes_were_cast(w: World[Learner]) -> Facts:
     """Each vote that the learner counts for a ballot was cast in it, for that ballot's value."""
     for ballot, (present, (value, voters)) in entries_of(w.machine._votes):
         yield w.has_sent(Accept(ballot, w.me, w.me, value), present)
-        for acceptor, has_voted in members_of(voters).items():
+        for has_voted, acceptor in elements_of(voters):
             yield w.has_sent(Accepted(ballot, acceptor, w.me, value), all_of(present, has_voted))

@@ -13,7 +13,7 @@ from impl.host import events
 from impl.host.paxos_host import PaxosHost
 from impl.paxos import Message, Prepare, Promise
 from model_check.symbolic.proving.replays import complaint_of
-from model_check.symbolic.shapes import Objects, Shaped
+from model_check.symbolic.shapes.objects import check_listed
 from model_check.symbolic.spec.values import Members
 from model_check.symbolic.values.choices import mapped
 
@@ -25,8 +25,10 @@ def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int)
         return None
 
     def claim() -> None:
-        spec, shapes = new_state(me, tuple(hosts)), Fields(tuple(hosts))
-        w = World(node.acceptor, spec)
+        config, others = hosts[me].config, [n for n in hosts if n != me]
+        spec = new_state(config.acceptors, [me, *others])
+        shapes = Fields(config.proposers, config.acceptors)
+        w = World(node.acceptor, spec, config)
         for name in ("prepares", "promises", "accepts", "accepteds"):
             spec.write(name, (), Members([]))
         translated = {translate(m, w.names) for m in _made(hosts[me], history)}
@@ -34,14 +36,12 @@ def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int)
             spec.read(name).known.append((True, message))
         spec.write("max_bal", (me,), mapped(node.acceptor.state.max_bal, w.names.ballot))
         spec.write("max_vote", (me,), w.names.vote(node.acceptor.state.max_vote))
-        Objects().check(
-            Shaped(node.acceptor, shapes.acceptor, node.acceptor),
-            Shaped(node.proposer, shapes.proposer, node.proposer),
-            Shaped(node.learner, shapes.learner, node.learner),
-        )
+        check_listed(node.acceptor, shapes.acceptor)
+        check_listed(node.proposer, shapes.proposer)
+        check_listed(node.learner, shapes.learner)
         ACCEPTOR.claim(w)
-        PROPOSER.claim(World(node.proposer, spec))
-        LEARNER.claim(World(node.learner, spec))
+        PROPOSER.claim(World(node.proposer, spec, config, node.proposer._value))
+        LEARNER.claim(World(node.learner, spec, config))
 
     return complaint_of(claim)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import Any, Generic, TypeVar, cast
@@ -27,16 +28,23 @@ def paxos() -> Spec:
     return Spec(Paxos.ir, PaxosProof.ir)
 
 
-def new_state(me: int, members: tuple[int, ...]) -> State:
-    """A state of the spec of which nothing is known. Its nodes and values are those of the code."""
-    return State(paxos(), Universe({"Acceptor": members}, strings=("Value",), own=me))
+def new_state(acceptors: Sequence[int], ids: Sequence[int]) -> State:
+    """A state of the spec of which nothing is known. `ids` has the own acceptor first."""
+    return State(paxos(), Universe({"Acceptor": acceptors}, strings=("Value",), ids=ids))
 
 
 class SymbolicTranslation(Translation):
     """The spec uses the code's own ids and values. Ballots are numbered as in the random runs."""
 
-    def __init__(self, nodes: int) -> None:
-        self._nodes = nodes
+    def __init__(self, proposers: Sequence[int]) -> None:
+        self._proposers = proposers
+
+    def _rank(self, proposer: int) -> int:
+        return sum(other < proposer for other in self._proposers)
+
+    def belongs_to(self, proposer: int, ballot: int) -> bool:
+        """Whether a ballot of the spec is one of a proposer."""
+        return ballot % len(self._proposers) == self._rank(proposer)
 
     def acceptor(self, n: int) -> Acceptor:
         """A node."""
@@ -44,7 +52,7 @@ class SymbolicTranslation(Translation):
 
     def ballot(self, b: impl.Ballot) -> Ballot:
         """A ballot's number in the order of all ballots: by rounds, then by proposers."""
-        return cast("Ballot", (b.round - 1) * self._nodes + b.proposer - 1)
+        return cast("Ballot", (b.round - 1) * len(self._proposers) + self._rank(b.proposer))
 
     def value(self, command: bytes) -> Value:
         """A command."""
@@ -65,11 +73,13 @@ class World(Generic[M]):
 
     machine: M
     spec: State
+    config: impl.Config
+    clients_value: bytes = b""
+    """What `propose` has accepted, if the proposer is not idle."""
 
     def __post_init__(self) -> None:
-        self.me = self.spec.universe.own
-        self.members = self.spec.universe.finite["Acceptor"]
-        self.names = SymbolicTranslation(len(self.members))
+        self.me = self.config.id
+        self.names = SymbolicTranslation(self.config.proposers)
 
     def has_sent(self, m: impl.Message, when: bool = True) -> bool | Fact:
         """That the spec has sent a message, if a condition holds. It has no Nack."""

@@ -3,9 +3,11 @@
 `proofs/code.md` has the argument. Each obligation starts from any node that satisfies the
 invariant, makes one call, takes the spec's steps for it, and claims the invariant again.
 
+- `scope.py`: what the proof covers, assumes and leaves out.
 - `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
 - `world.py`: a node, its storage and its part of the spec. `arbitrary.py` makes any such world.
 - `obligations.py`: the calls. `arrivals.py`: their messages. `writes.py`: Readys and crashes.
 - `judge.py` finds the spec's steps for a call; `reads.py` those for reads. `rounds.py`: loops.
+- `ownership.py`: who may change a list. `data.py`: the obligations for Config and Entries.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

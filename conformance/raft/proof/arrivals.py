@@ -15,12 +15,12 @@ from conformance.raft.proof.world import SymbolicNames
 from conformance.raft.translation import spec_message
 from impl.raft import Entries, messages
 from impl.raft.messages import LIMIT, Message
-from model_check.symbolic.code.live import fields_of
 from model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
 from model_check.symbolic.values.choices import type_of
 from model_check.symbolic.values.lists import holds_item, items_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
+from model_check.symbolic.values.writes import fields_of
 from spec import durable_raft
 
 Probe: Any = durable_raft.Probe
@@ -56,6 +56,7 @@ class Arrival:
     in_spec: Any = None
     """None if the spec has no such message. It can then tell the node only a term."""
     probe: Any = None
+    is_from_a_peer: bool = True
 
 
 def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
@@ -78,7 +79,7 @@ def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
         terms = items_of(m.entries.terms)
         rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))
         now.run.assume(rises)
-    return Arrival(m)
+    return Arrival(m, is_from_a_peer=False)
 
 
 def _any_message(scene: Scene, kind: type[Message], values: dict[str, Any]) -> Message:

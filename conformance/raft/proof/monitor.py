@@ -13,11 +13,12 @@ from typing import Any
 from conformance.raft.mapping import ROLES
 from conformance.raft.proof import fields
 from conformance.raft.proof.invariant import INVARIANT, Echo, Leadership
+from conformance.raft.proof.scope import is_covered
 from conformance.raft.proof.world import Log, Watched, World, as_log, durable_raft, entry, new_state
 from impl.host import RaftHost, events
 from impl.raft import MemoryStorage, Raft, Ready, Role, Snapshot, messages
 from model_check.symbolic.proving.replays import complaint_of
-from model_check.symbolic.shapes import Objects, Shaped
+from model_check.symbolic.shapes.objects import check_listed
 from model_check.symbolic.spec.values import Entries, Members
 
 
@@ -27,17 +28,18 @@ def evaluate(hosts: Mapping[int, RaftHost], history: Sequence[events.Event], me:
     node, disk, config = host.node, host.disk.storage, host.config
     if node is None or type(disk) is not MemoryStorage:
         return None
-    if config.dynamic_members or config.lease_ticks:
+    if config.dynamic_members or not is_covered(config):
         return None
 
     def claim() -> None:
         w = _world_of(hosts, me, node, disk)
         _note_messages(w, history)
         _watch_a_read(w)
-        shapes = fields.fields_for(me, tuple(hosts))
+        shapes = fields.Fields(tuple(hosts), w.peers)
         tables = [(node, shapes.node), (node.log, fields.LOG), (w.storage, shapes.storage)]
         tables += [(p, fields.PROGRESS) for p in node.followers]
-        Objects().check(*[Shaped(thing, table, thing) for thing, table in tables])
+        for thing, table in tables:
+            check_listed(thing, table)
         INVARIANT.claim(w)
 
     return complaint_of(claim)
@@ -47,7 +49,9 @@ def _world_of(hosts: Mapping[int, RaftHost], me: int, node: Raft, disk: MemorySt
     host = hosts[me]
     storage = _after_write(disk, host.writing)
     states = {s.last_index: s.data for s in _snapshots(hosts, storage)}
-    spec = new_state(durable_raft(), me, tuple(hosts))
+    spec = new_state(
+        durable_raft(), tuple(hosts), (me, *[n for n in host.config.voters if n != me])
+    )
     applied = _applied(host.applied_index, host.writing)
     w = World(node, storage, spec, applied, states.__getitem__, Watched(0, b"", 0))
     mine, log = w.mine, node.log

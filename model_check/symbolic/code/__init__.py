@@ -5,5 +5,9 @@ rewritten body that asks `hooks.py` for these. The classes and the modules stay 
 
 - `live.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
 - `rewriting.py` and `blocks.py` change a body. `calls.py` has the built-ins that it may call.
-- `loops.py` has the rules for loops without a bound. `merging.py` saves paths.
+- `loops.py` has the rules for loops without a bound. `merging.py`, `joins.py` and `blending.py`
+  save paths.
+- `admission.py` lists the classes and constants that the code may have. `attributes.py` hides the
+  insides of the models. `texts.py`: f-strings and logging. `patterns.py`: `match`.
+- `assignments.py` reads what the code assigns to a field.
 """

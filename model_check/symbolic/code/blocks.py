@@ -59,8 +59,9 @@ def _marked(
         is_simple = not isinstance(statement, (*_COMPOUND, ast.FunctionDef))
         last = statement.end_lineno if is_simple else None
         lines[mark.block] += range(statement.lineno, (last or statement.lineno) + 1)
-        for owner in [] if is_simple else [statement, *getattr(statement, "handlers", ())]:
-            for part in ("body", "orelse"):
+        clauses = [*getattr(statement, "handlers", ()), *getattr(statement, "cases", ())]
+        for owner in [] if is_simple else [statement, *clauses]:
+            for part in ("body", "orelse", "finalbody"):
                 if getattr(owner, part, None):
                     setattr(owner, part, _marked(getattr(owner, part), begin, lines))
         if isinstance(statement, _COMPOUND):

@@ -9,18 +9,25 @@ import bisect
 import dataclasses
 import functools
 import itertools
+import logging
 import operator
 import re
-from collections.abc import Callable, Iterable
-from typing import Any
+from collections import deque
+from collections.abc import Callable, Collection, Iterable
+from types import UnionType
+from typing import Any, cast, get_args
 
+from model_check.symbolic.code.attributes import Trusted, attribute, looked_up
+from model_check.symbolic.code.texts import LOGGING, is_plain, text_of
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
 from model_check.symbolic.values.choices import resolve, truth, type_of
 from model_check.symbolic.values.lists import (
+    Deque,
     Items,
     List,
     Range,
+    content_in_any_order,
     content_of,
     is_open,
     length,
@@ -35,7 +42,6 @@ from model_check.symbolic.values.terms import (
     Bool,
     Bytes,
     Int,
-    Text,
     all_of,
     any_of,
     greatest,
@@ -52,21 +58,13 @@ _FEW = 3
 _NUMBERS = (int, Int, bool, Bool)
 
 
-class Trusted:
-    """The base of an obligation's stand-ins for the caller's objects. They run as they are."""
-
-
-def is_plain(value: object) -> bool:
-    """Whether a value is a number, a text or a tuple of such, with no model in it."""
-    if type(value) in (tuple, frozenset):
-        return all(map(is_plain, value))  # type: ignore[call-overload]  # checked above
-    return value is None or type(value) in (int, bool, str, bytes, float, range, type)
-
-
 def _len(value: Any) -> int:
     value = resolve(value)
     if type(value) is not Bytes:
-        return length(value)
+        size = length(value)
+        if not is_symbolic(value) and (type_of(size) is not int or size < 0):
+            raise Undecided("`__len__` may return a value that is no length")
+        return size
     return ite(value == b"", 0, greatest(terms.make(Int, LENGTH, value), 1))
 
 
@@ -78,7 +76,13 @@ def _type(value: object) -> type:
     return found
 
 
-def _isinstance(value: object, kinds: Any) -> bool:
+def is_instance(value: object, kinds: Any) -> bool:
+    """`isinstance`."""
+    kinds = resolve(kinds)
+    if type(kinds) in (tuple, UnionType):
+        return any(is_instance(value, kind) for kind in get_args(kinds) or kinds)
+    if not isinstance(kinds, type) or getattr(kinds, "_is_protocol", False):
+        raise Undecided("only `isinstance` with classes has a model, and not with protocols")
     return issubclass(_type(value), kinds)
 
 
@@ -86,6 +90,7 @@ def _range(*ends: Any) -> Any:
     ends = tuple(map(resolve, ends))
     if not any(map(is_symbolic, ends)):
         return range(*ends)
+    range(*[1] * len(ends))  # it raises if there are too many
     low, high, step = (0, ends[0], 1) if len(ends) == 1 else (*ends, 1)[:3]
     if type(step) is not int or not step or not all(type(end) in _NUMBERS for end in ends):
         raise Undecided("a range needs numbers, and a constant step")
@@ -94,7 +99,10 @@ def _range(*ends: Any) -> Any:
 
 def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
     def model(*values: Any, **options: Any) -> Any:
-        content = content_of(values[0]) if len(values) == 1 else list(map(resolve, values))
+        if len(values) != 1 and "default" in options:
+            raise TypeError("a default needs a single iterable")
+        read = content_of if "key" in options else content_in_any_order
+        content = read(values[0]) if len(values) == 1 else list(map(resolve, values))
         if isinstance(content, Items):
             return _extreme_of_any(content, plain is max, **options)
         if content and "key" not in options and all(type(v) in (int, Int) for v in content):
@@ -136,7 +144,7 @@ def _sum(values: Any, start: Any = 0) -> Any:
         cases = values.cases()
         if all(type(item) in _NUMBERS for _, item in cases):
             return sum((ite(present, item + 0, 0) for present, item in cases), start)
-        return sum((item for present, item in cases if present), start)
+        raise Undecided("only a sum of numbers has a model")
     content = content_of(values)
     if isinstance(content, list):
         return sum(content, start)
@@ -171,7 +179,7 @@ def _count(values: Any, wanted: object) -> Any:
     if isinstance(content, list):
         return operator.countOf(content, wanted)
     item = content.read(INDEX)
-    if not isinstance(item, type):
+    if not isinstance(item, type) or not isinstance(wanted, type):
         raise Undecided("to count in a list of any length has no model")
     return content.size if item is wanted else 0
 
@@ -219,6 +227,8 @@ def _zip(*sources: Any, strict: bool = False) -> Stream:
 
 
 def _enumerate(values: Any, start: Any = 0) -> Stream:
+    if type_of(start) is not int:
+        raise Undecided("`enumerate` needs a number to start from")
     stream = _as_stream(values)
     if not stream.is_open():
         return Stream((start + position, item) for position, item in enumerate(stream))
@@ -231,7 +241,7 @@ def _enumerate(values: Any, start: Any = 0) -> Stream:
 
 def _reversed(given: Any) -> Stream:
     values = resolve(given)
-    if type(values) not in (List, Range):
+    if type(values) not in (List, Deque, Range):
         return Stream(reversed(values))
     content = content_of(values)
 
@@ -274,6 +284,8 @@ def _bisect(plain: Any) -> Any:
 
 def _dict(source: Any = (), /, **named: Any) -> Dict:
     source = resolve(source)
+    if type(source) not in (Dict, dict) and hasattr(type(source), "keys"):
+        raise Undecided("a dict of another mapping has no model")
     found = source.copy() if type(source) is Dict else Dict({})
     for key, value in (
         () if type(source) is Dict else source.items() if type(source) is dict else source
@@ -289,27 +301,13 @@ def _int(value: Any = 0) -> Any:
     return value + 0 if type(value) in _NUMBERS else _natively(int)(value)
 
 
-def _text(plain: Callable[[Any], str]) -> Any:
-    def model(value: Any) -> Any:
-        return plain(value) if is_plain(value) else Text()
-
-    return model
-
-
-def _getattr(thing: object, name: str, default: Any = _MISSING) -> Any:
-    if name.startswith("__"):
-        raise Undecided(f"`.{name}` has no model")
-    thing = resolve(thing)
-    return getattr(thing, name) if default is _MISSING else getattr(thing, name, default)
-
-
 def _setattr(thing: object, name: str, value: object) -> None:
     setattr(changing(thing, name), name, value)
 
 
 def changing(thing: object, name: str) -> Any:
     """The object whose attribute is about to change."""
-    if now.path is None:
+    if not now.is_symbolic:
         return thing
     thing = resolve(thing)
     if not isinstance(getattr(type(thing), name, None), property):  # its setter asks again
@@ -326,7 +324,9 @@ def _natively(function: Callable[..., Any]) -> Callable[..., Any]:
     """A function of Python that has no effect. Its arguments must be plain."""
 
     def call(*arguments: Any) -> Any:
-        given = [tuple(a) if type(a) in (List, Stream) else resolve(a) for a in arguments]
+        given = list(map(resolve, arguments))
+        if function.__name__ in ("join", "bytes"):  # a tuple is the same to these
+            given = [tuple(a) if type(a) in (List, Stream) else a for a in given]
         if not all(map(is_plain, given)):
             raise Undecided(f"`{function.__name__}` of a symbolic value has no model")
         return modelled(function(*given))
@@ -339,7 +339,7 @@ def modelled(value: Any) -> Any:
     if type(value) is list:
         return List(value)
     if type(value) is set:
-        return Set(dict.fromkeys(value, True))
+        return Set(members_of(value))
     return _dict(value) if type(value) is dict else value
 
 
@@ -366,11 +366,14 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
     owner, name = method.__self__, method.__name__
     if isinstance(owner, re.Pattern) and name in ("match", "fullmatch"):
         return _match(owner, method)
-    if type(owner) in (str, bytes, int, frozenset):
+    if type(owner) is frozenset:
+        return cast("Callable[..., Any]", attribute(FrozenSet(members_of(owner)), name))
+    if type(owner) in (str, bytes, int):
         return _natively(method)
     if (type(owner) in (dict, list) or isinstance(owner, tuple)) and name in _READERS:
         return method  # type: ignore[no-any-return]  # they compare and hash as the code would
     if isinstance(owner, BaseException) and name == "__init__":
+        now.path.writes.field(owner, "args")
         return method  # type: ignore[no-any-return]  # it only keeps its arguments
     if owner is dict and name == "fromkeys":
         return lambda keys, value=None: _dict((key, value) for key in keys)
@@ -380,12 +383,12 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
 _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (len, _len),
     (type, _type),
-    (isinstance, _isinstance),
+    (isinstance, is_instance),
     (bool, lambda value=False: truth(value)),
     (int, _int),
     (abs, lambda value: abs(resolve(value))),
-    (str, _text(str)),
-    (repr, _text(repr)),
+    (str, lambda value: text_of(value, str)),
+    (repr, lambda value: text_of(value, repr)),
     (bytes, _natively(bytes)),
     (range, _range),
     (sum, _sum),
@@ -398,18 +401,41 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (reversed, _reversed),
     (tuple, lambda values=(): tuple(item for item in resolve(values))),
     (list, lambda values=(): List(content_of(values))),
+    (deque, lambda values=(): Deque(content_of(values))),
     (set, lambda values=(): Set(members_of(values))),
     (frozenset, lambda values=(): FrozenSet(members_of(values))),
-    (dict, _dict),
-    (getattr, _getattr),
-    (hasattr, lambda thing, name: _getattr(thing, name, _getattr) is not _getattr),
+    (getattr, looked_up),
+    (hasattr, lambda thing, name: looked_up(thing, name, looked_up) is not looked_up),
     (setattr, _setattr),
     (object.__setattr__, _set_frozen),
-    (super, super),
+    (logging.getLogger, _natively(logging.getLogger)),
     (operator.countOf, _count),
     (itertools.accumulate, _accumulate),
 ]
 """The built-in functions that take no function as an argument, each with its model."""
+
+_KEYWORDS: dict[object, set[str]] = {
+    sum: {"start"},
+    zip: {"strict"},
+    enumerate: {"start"},
+    min: {"key", "default"},
+    max: {"key", "default"},
+    sorted: {"key", "reverse"},
+    bisect.bisect_left: {"lo", "hi", "key"},
+    bisect.bisect_right: {"lo", "hi", "key"},
+}
+
+
+def with_keywords(model: Callable[..., Any], allowed: Collection[str] = ()) -> Callable[..., Any]:
+    """A model must not take a keyword that Python refuses, as in `d.get(key, default=0)`."""
+
+    def call(*arguments: object, **named: object) -> Any:
+        for name in named:
+            if name not in allowed:
+                raise Undecided(f"the keyword `{name}` has no model here")
+        return model(*arguments, **named)
+
+    return call
 
 
 def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
@@ -440,8 +466,10 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
             filter,
             lambda keep, values: Stream(values, None, truth if keep is None else callee(keep)),
         ),
-        (dataclasses.replace, replace),
         (bisect.bisect_left, with_key(_bisect(bisect.bisect_left))),
         (bisect.bisect_right, with_key(_bisect(bisect.bisect_right))),
     ]
+    found = [(plain, with_keywords(model, _KEYWORDS.get(plain, ()))) for plain, model in found]
+    found += [(super, super), (dict, _dict), (dataclasses.replace, replace)]
+    found += [(vars(logging)[name], LOGGING[name]) for name in LOGGING.keys() & vars(logging)]
     return {id(plain): model for plain, model in found}

@@ -5,21 +5,31 @@ So a proof is about what would run. It also sees a function that was replaced af
 
 from __future__ import annotations
 
-import enum
 import hashlib
 import importlib
 import pkgutil
 import re
 import sys
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from types import BuiltinFunctionType, CodeType, FunctionType, ModuleType
-from typing import get_args, get_origin
+from types import (
+    BuiltinFunctionType,
+    CodeType,
+    FunctionType,
+    MethodType,
+    ModuleType,
+    SimpleNamespace,
+)
+from typing import Any, TypeGuard, get_args, get_origin
 
-from model_check.symbolic.code import hooks
+from model_check.symbolic.code import admission, hooks
+from model_check.symbolic.code.admission import is_own, is_python, is_special
+from model_check.symbolic.code.assignments import assignments_to
 from model_check.symbolic.code.blocks import Block, Lines
 from model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.writes import fields_of
 from spec.language.errors import short_path
 
 _NOT_BEHAVIOUR = {
@@ -29,35 +39,36 @@ _NOT_BEHAVIOUR = {
     "__compared__",  # reading a spec marks the modules that it imports
 }  # fmt: skip
 _NAMES = ("__module__", "__name__", "__qualname__")
-_SCALARS = (int, float, str, bytes, range, type(None), re.Pattern)
-_WITHOUT_CONTENT = {
-    "_Feature", "_MISSING_TYPE", "_SpecialForm", "_abc_data", "_tuplegetter", "TypeVar",
-    "getset_descriptor", "member_descriptor", "object",
-}  # fmt: skip
-"""Classes of Python whose objects are told apart by their places alone."""
+_SCALARS = (bool, int, float, str, bytes, range, type(None))
+EVERYTHING = "*"
+"""An outcome that depends on this is repeated after any change."""
 
 
-def _is_python(module: str | None) -> bool:
-    """Whether a module belongs to Python itself."""
-    return (module or "builtins").partition(".")[0] in sys.stdlib_module_names
+def _names_in(function: FunctionType) -> set[str]:
+    return {name for code in codes_in(function.__code__) for name in code.co_names}
 
 
-def _is_generated(function: FunctionType) -> bool:
-    """Whether Python has written it, for a dataclass, a named tuple or an enumeration."""
-    is_pythons = _is_python(function.__globals__.get("__name__"))
-    return is_pythons or (function.__code__.co_filename == "<string>" and _is_special(function))
+def _defaults_of(function: FunctionType) -> list[object]:
+    return [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
 
 
-def _is_special(function: FunctionType) -> bool:
-    return function.__name__.startswith("__") and function.__name__.endswith("__")
-
-
-def fields_of(thing: object) -> dict[str, object]:
-    """The attributes that an object holds."""
-    slots = [name for cls in type(thing).__mro__ for name in getattr(cls, "__slots__", ())]
-    found = {name: getattr(thing, name) for name in slots if hasattr(thing, name)}
-    found.pop("__weakref__", None)
-    return found | getattr(thing, "__dict__", {})
+def _held_by(thing: Any) -> Iterable[object] | None:
+    """The parts of one of Python's usual objects; None for any other."""
+    kind = type(thing)
+    if kind is property:
+        return thing.fget, thing.fset, thing.fdel
+    if kind in (staticmethod, classmethod):
+        return [thing.__func__]
+    if kind is dict:
+        return [part for pair in thing.items() for part in pair]
+    if kind in (set, frozenset):
+        return sorted(thing, key=repr)
+    if kind in (list, tuple):
+        return list(thing)
+    if kind in (BuiltinFunctionType, MethodType):
+        return thing.__self__, getattr(thing, "__func__", None)
+    origin = get_origin(thing)  # of a type such as `A | B`
+    return (origin, *get_args(thing)) if origin else None
 
 
 class Program(hooks.Program):
@@ -67,12 +78,13 @@ class Program(hooks.Program):
         super().__init__()
         self.package = package
         self.digests: dict[str, str] = {}
-        """For each function, by its name."""
+        """For each function, by its name. `.name` stands for the functions that have this name."""
         self.obstacle: Undecided | None = None
         """Why nothing can be proved about this code."""
         self.is_transparent = True
         """Whether the outline has the content of every constant. If not, no proof is reused."""
         self._names: dict[FunctionType, str] = {}
+        self._mentions: dict[str, set[str]] = defaultdict(set)
         self._seen: dict[int, tuple[object, int]] = {}
         self._outline = hashlib.sha256()
         self._sources: dict[str, Source] = {}
@@ -85,7 +97,20 @@ class Program(hooks.Program):
         for name in [package, *sorted(module.name for module in found)]:
             self._visit(importlib.import_module(name), name)
         self.outline = self._outline.hexdigest()
-        """A digest of everything but the bodies of the functions."""
+        """A digest of everything but the functions."""
+
+    def dependencies(self, executed: set[str]) -> set[str]:
+        """These functions, and the names by which they are called or may call others."""
+        return executed | {f".{name}" for each in executed for name in self._mentions.get(each, ())}
+
+    def digest(self, name: str) -> str:
+        """Of a dependency. `=field` stands for what the code assigns to a field."""
+        if name == EVERYTHING:
+            return hashlib.sha256(repr(self.digests).encode()).hexdigest()
+        if name.startswith("="):
+            return repr(assignments_to(name[1:], self.package))
+        # A function without a digest was made during the proof, by one that has a digest.
+        return self.digests.get(name, "")
 
     # --- What there is
 
@@ -93,71 +118,106 @@ class Program(hooks.Program):
         def note(*facts: object) -> None:
             self._outline.update(repr(facts).encode())
 
-        if isinstance(thing, _SCALARS) and not isinstance(thing, enum.Enum):
+        if self._is_simple(thing):
+            return note(name, self._name_of(thing))
+        if type(thing) in (*_SCALARS, re.Pattern):
             return note(name, getattr(thing, "pattern", thing), getattr(thing, "flags", 0))
         if id(thing) in self._seen:
             return note(name, self._seen[id(thing)][1])
         self._seen[id(thing)] = thing, len(self._seen)
         note(name, type(thing).__name__, *[getattr(thing, n, None) for n in _NAMES])
-        if isinstance(thing, Iterator):
-            self.obstacle = Undecided(f"the global `{name}` is an iterator", "make it a field")
         for part, value in self._parts(thing, name):
             self._visit(value, part)
         return None
 
-    def _parts(self, thing: object, name: str) -> list[tuple[str, object]]:
-        if isinstance(thing, ModuleType):
-            return [] if _is_python(thing.__name__) else self._globals(thing)
-        if isinstance(thing, FunctionType):
+    def _refuse(self, reason: str, place: str = "") -> None:
+        self.obstacle = self.obstacle or Undecided(reason, place=place)
+
+    def _parts(self, thing: Any, name: str) -> list[tuple[str, object]]:
+        kind = type(thing)
+        if kind is ModuleType:
+            return [] if is_python(thing.__name__) else self._globals(thing)
+        if kind is FunctionType:
             return self._function(thing)
-        if isinstance(thing, type):
-            if _is_python(thing.__module__):
-                return []
-            self._classes.add(thing)
-            found = [(f"{name}.{k}", v) for k, v in vars(thing).items() if k not in _NOT_BEHAVIOUR]
-            return found + [(name, base) for base in thing.__bases__]
-        if isinstance(thing, property):
-            return [(name, part) for part in (thing.fget, thing.fset, thing.fdel)]
-        if isinstance(thing, staticmethod | classmethod):
-            return [(name, thing.__func__)]
-        if isinstance(thing, dict):
-            self.is_transparent &= type(thing) is dict  # a defaultdict has more
-            return [(name, part) for pair in thing.items() for part in pair]
-        if isinstance(thing, set | frozenset):
-            return [(name, item) for item in sorted(thing, key=repr)]
-        if isinstance(thing, list | tuple):
-            return [(name, item) for item in thing]
-        if isinstance(thing, BuiltinFunctionType):
-            return [(name, thing.__self__)]
-        if origin := get_origin(thing):  # a type such as `A | B`
-            return [(name, part) for part in (origin, *get_args(thing))]
-        if _is_python(type(thing).__module__):
-            self.is_transparent &= type(thing).__name__ in _WITHOUT_CONTENT
-            return [(name, getattr(thing, "func", None))]
-        return [(name, type(thing)), *[(f"{name}.{k}", v) for k, v in fields_of(thing).items()]]
+        if issubclass(kind, type):
+            return [] if is_python(thing.__module__) else self._class(thing, name)
+        if kind is SimpleNamespace or not is_python(kind.__module__):
+            items = [(name, item) for item in thing] if issubclass(kind, tuple) else []
+            fields = [(f"{name}.{k}", v) for k, v in fields_of(thing).items()]
+            return [(name, kind), *items, *fields]
+        parts = _held_by(thing)
+        if parts is not None:
+            return [(name, part) for part in parts]
+        if isinstance(thing, Iterator):
+            self._refuse(f"the global `{name}` is an iterator")
+        if not admission.may_be_constant(thing):
+            self._refuse(f"`{name}` holds a {kind.__name__}, which has no model")
+        self.is_transparent &= kind.__name__ in admission.WITHOUT_CONTENT
+        return [(name, getattr(thing, "func", None))]
+
+    def _class(self, cls: type, name: str) -> list[tuple[str, object]]:
+        self._classes.add(cls)
+        if fault := admission.fault_of_class(cls):
+            file = getattr(sys.modules.get(cls.__module__), "__file__", "")
+            self._refuse(f"{fault} of {cls.__name__} has no model", short_path(file))
+        others = [(name, part) for part in (*cls.__bases__, *admission.factories_of(cls))]
+        return self._members(name, vars(cls)) + others
+
+    def _members(self, owner: str, members: Mapping[str, object]) -> list[tuple[str, object]]:
+        """Functions stay out of the outline. So a new one repeats only what uses its name."""
+        found: list[tuple[str, object]] = []
+        for name, value in sorted(members.items()):
+            if self._is_simple(value) and not is_special(name):
+                function = self._name_of(value)
+                self._mentions[function].add(name)
+                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{owner}={function} "
+            elif name not in _NOT_BEHAVIOUR:
+                found.append((f"{owner}.{name}", value))
+        return found
+
+    def _is_simple(self, thing: Any) -> TypeGuard[FunctionType]:
+        """Whether this is a function of the package that holds no object."""
+        if not is_own(thing) or thing.__closure__ or vars(thing):
+            return False
+        return self._is_at_home(thing) and all(type(v) in _SCALARS for v in _defaults_of(thing))
+
+    def _is_at_home(self, function: FunctionType) -> bool:
+        return f"{function.__globals__.get('__name__')}.".startswith(f"{self.package}.")
+
+    def _name_of(self, function: FunctionType) -> str:
+        if function in self._names:
+            return self._names[function]
+        name = f"{function.__module__}:{function.__qualname__}"
+        while name in self.digests:
+            name += "'"
+        self._names[function] = name
+        code, used = function.__code__, _names_in(function)
+        defaults = (function.__defaults__, function.__kwdefaults__)
+        self.digests[name] = digest_of(code) + (repr(defaults) if self._is_simple(function) else "")
+        self._mentions[name] |= used
+        for module in map(function.__globals__.get, sorted(used)):
+            if type(module) is ModuleType and is_python(module.__name__):
+                for part in sorted(n for n in used if admission.varies(module, n)):
+                    place = f"{short_path(code.co_filename)}:{code.co_firstlineno}"
+                    self._refuse(f"`{module.__name__}.{part}` has no model", place)
+        return name
 
     def _globals(self, module: ModuleType) -> list[tuple[str, object]]:
         file = getattr(module, "__file__", None) or ".py"
         if not file.endswith(".py"):
             advice = "prove the source that it was compiled from"
             self.obstacle = Undecided(f"{short_path(file)} is compiled", advice)
-        found = sorted(vars(module).items())
-        return [(f"{module.__name__}.{k}", v) for k, v in found if k not in _NOT_BEHAVIOUR]
+        return self._members(module.__name__, vars(module))
 
     def _function(self, function: FunctionType) -> list[tuple[str, object]]:
         name = f"{function.__module__}:{function.__qualname__}"
         parts: list[object] = [function.__defaults__, function.__kwdefaults__]
-        if _is_generated(function):
+        if not is_own(function):
             return [(name, part) for part in [*parts, digest_of(function.__code__)]]
-        while name in self.digests:
-            name += "'"
-        self._names[function] = name
-        self.digests[name] = digest_of(function.__code__)
-        parts += [cell.cell_contents for cell in function.__closure__ or ()]
-        home = function.__globals__
-        used = {used for code in codes_in(function.__code__) for used in code.co_names}
-        if not function.__module__.startswith(self.package):
-            parts += [home[name] for name in sorted(used & home.keys())]
+        name, home = self._name_of(function), function.__globals__
+        parts += [vars(function), *[cell.cell_contents for cell in function.__closure__ or ()]]
+        if not self._is_at_home(function):
+            parts += [home[used] for used in sorted(_names_in(function) & home.keys())]
         return [(name, part) for part in parts]
 
     def lines(self) -> dict[Block, Lines]:
@@ -228,9 +288,9 @@ class Program(hooks.Program):
         merges = self._merges.get(id(function.__code__))
         if merges is not None:
             return merges
-        if _is_python(function.__globals__.get("__name__")):
+        if is_python(function.__globals__.get("__name__")):
             raise Undecided(f"`{function.__module__}.{function.__qualname__}` has no model")
-        if _is_generated(function):
+        if not is_own(function):
             return False
         self._swap(function)
         return self._merges[id(function.__code__)]

@@ -13,8 +13,7 @@ from model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, flag, it
 
 def merged(expression: Callable[[], Any]) -> Any:
     """The value of an expression. If it is a number, a flag or None, its ways count as one."""
-    path = now.path
-    outcomes = None if path is None else path.outcomes(expression)
+    outcomes = now.path.outcomes(expression) if now.is_symbolic else None
     if outcomes is None or outcomes.raises:
         return expression()
     if len(outcomes.cases) == 1:

@@ -33,6 +33,8 @@ class Replay(Run):
         self.without = without
         self.was_refused = False
         """Whether the code has raised an error that the obligation allows."""
+        self.starts_anew = True
+        """Whether each object is as its constructor leaves it. The state is then reachable."""
         self._inputs = inputs
         self._uses: Counter[str] = Counter()
         self.used: dict[str, Any] = {}
@@ -82,6 +84,10 @@ class Replay(Run):
 
     def settle(self) -> None:
         """All claims are checked already."""
+
+    def cite(self, lemma: str) -> None:
+        """A lemma allows more messages than real nodes send."""
+        self.starts_anew = False
 
     def show(self, label: str, text: Callable[[], str]) -> None:
         """Keep a line for the report."""

@@ -1,8 +1,8 @@
 """Keeps proved obligations, so that a proof repeats only what a change can reach.
 
 An obligation depends on the engine, on the text of the proof and the spec, on all classes and
-constants of the code, and on the bodies of the functions that some path has entered. No other
-function can matter: every path of the old code is then a path of the new one.
+constants of the code, on the functions that some path has entered, and on the names that those use.
+No other function can matter: every path of the old code is then a path of the new one.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ class Cache:
     """The proved obligations of one subject. A file that is damaged or unwritable is left out."""
 
     def __init__(self, program: Program, subject: Subject, seed: int) -> None:
-        self._digests = program.digests
+        self._program = program
         key = digest_of_sources(subject.sources), program.outline, subject.name, subject.nodes, seed
         self._folder = cache_root() / "code-proofs" / _name_for(key)
 
@@ -74,7 +74,7 @@ class Cache:
         """Keep an outcome, if it is a proof."""
         if not outcome.is_proved:
             return
-        digests = self._digests_of(outcome.executed)
+        digests = self._digests_of(self._program.dependencies(outcome.executed))
         counts = outcome.paths, outcome.replays, outcome.compared
         new = _Kept(digests, outcome.reached, outcome.lemmas, *counts)
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
@@ -84,8 +84,7 @@ class Cache:
             write_file(self._file(outcome), msgspec.json.encode([new, *older][:_VERSIONS]).decode())
 
     def _digests_of(self, functions: set[str]) -> dict[str, str]:
-        # A function without a digest was made during the proof, by one that has a digest.
-        return {name: self._digests.get(name, "") for name in functions}
+        return {name: self._program.digest(name) for name in functions}
 
     def _file(self, outcome: Outcome) -> Path:
         return self._folder / f"{_name_for((outcome.name, outcome.node))}.json"

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import enum
 import itertools
+import logging
 import sys
+from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
@@ -12,18 +14,28 @@ from types import FrameType, FunctionType, MethodType
 from typing import Any, cast
 
 from model_check.symbolic.code.hooks import Trusted
-from model_check.symbolic.code.live import fields_of
 from model_check.symbolic.paths.replay import Inputs, Replay
 from model_check.symbolic.proving.obligations import Obligation
 from model_check.symbolic.proving.results import Counterexample
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of
 from model_check.symbolic.values.run import running
+from model_check.symbolic.values.shares import Share, with_rank
 from model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
-from model_check.symbolic.values.terms import Term
+from model_check.symbolic.values.terms import Term, Text
+from model_check.symbolic.values.writes import fields_of
 
 _MOST_LINES = 1_000_000
 """Wrong code may loop for ever in a state that the prover has made up."""
+
+
+class _AnyText:
+    """The plain form of a text that the models do not compute."""
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is str
+
+    __hash__ = None  # type: ignore[assignment]  # it equals many texts
 
 
 @dataclass(frozen=True)
@@ -113,21 +125,27 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
 
     if isinstance(value, Term):
         return evaluate(value)
+    if type(value) is Share:
+        return with_rank(evaluate(value.rank))
+    if type(value) is Text:
+        return _AnyText()
     if type(value) is Choice:
         return next(form(option) for when, option in cases_of(value) if evaluate(when))
     if type(value) in (list, lists.Outbox):
         return [form(item) for item in lists.added_to(value)]
-    if type(value) is lists.List or isinstance(value, tuple):
+    if isinstance(value, lists.List | tuple | deque):
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
     if type(value) is dict or isinstance(value, tables.Dict):
         entries = tables.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
-    if isinstance(value, set | frozenset | tables.SetLike):
-        return {key for key, when in tables.members_of(value).items() if evaluate(when)}
-    if value is None or isinstance(value, int | float | str | bytes | enum.Enum):
+    if isinstance(value, set | frozenset):
+        return {repr(form(key)) for key in value}
+    if isinstance(value, tables.SetLike):
+        return {repr(form(key)) for when, key in tables.elements_of(value) if evaluate(when)}
+    if value is None or isinstance(value, int | float | str | bytes | enum.Enum | type):
         return value
-    if isinstance(value, FunctionType | MethodType | Trusted):
+    if isinstance(value, FunctionType | MethodType | Trusted | logging.Logger):
         return "a function"
     return {name: form(part) for name, part in fields_of(value).items()} | {
         "": type(value).__name__

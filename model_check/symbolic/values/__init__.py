@@ -1,6 +1,7 @@
 """Symbolic values, which stand in for Python's own.
 
 - `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
+  `direct.py` builds their terms. `shares.py`: floats from 0 to below 1.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
 - `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from model_check.symbolic.values.signals import Claim
 
 if TYPE_CHECKING:
+    from model_check.symbolic.paths.path import Path
     from model_check.symbolic.values.writes import Writes
 
 T = TypeVar("T", int, bool, bytes)
@@ -108,12 +109,14 @@ class Run(ABC):
 class Now:
     """The present run. A process has one at a time."""
 
-    __slots__ = ("path", "run")
+    __slots__ = ("is_symbolic", "path", "run")
 
     def __init__(self) -> None:
         self.run: Run
-        self.path: Any = None
-        """The same run if it is symbolic. While it is None, rewritten code acts as plain code."""
+        self.is_symbolic = False
+        """While it is false, rewritten code acts as plain code."""
+        self.path = cast("Path", None)
+        """The same run, while it is symbolic."""
 
 
 now = Now()
@@ -122,10 +125,11 @@ now = Now()
 @contextmanager
 def running(run: Run | None) -> Iterator[None]:
     """Make a run the present one, for a while. With None, rewritten code acts as plain code."""
-    before = getattr(now, "run", None), now.path
+    before = getattr(now, "run", None), now.path, now.is_symbolic
     now.run = run or before[0]  # type: ignore[assignment]  # it may have been none
-    now.path = run if run is not None and run.is_symbolic else None
+    now.is_symbolic = run is not None and run.is_symbolic
+    now.path = cast("Path", run if now.is_symbolic else None)
     try:
         yield
     finally:
-        now.run, now.path = before  # type: ignore[assignment]  # likewise
+        now.run, now.path, now.is_symbolic = before  # type: ignore[assignment]  # likewise

@@ -6,20 +6,21 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Self
 
 from model_check.symbolic.values.choices import Case, joined, resolve, truth
-from model_check.symbolic.values.lists import Items, List, Mutable, is_open, items_of
+from model_check.symbolic.values.lists import Deque, Items, List, Mutable, Range, is_open, items_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.tables import Table, cases_in
-from model_check.symbolic.values.terms import Opaque, Symbolic, all_of
+from model_check.symbolic.values.terms import INDEX, Int, Opaque, Symbolic, all_of
 
 Function = Callable[[Any], Any]
+_BROKEN: Any = Opaque()
 
 
 class Derived(Symbolic):
     """What `zip` and its like make of open streams. As in Python, it reads them only when used."""
 
     __slots__ = ("bases", "combine")
-    stands_for = type(iter(()))
+    stands_for = Iterator
 
     def __init__(self, combine: Callable[..., Items[Any]], *bases: Stream) -> None:
         self.combine = combine
@@ -33,8 +34,8 @@ class Derived(Symbolic):
 class Stream(Mutable):
     """`make(item) for item in source if keep(item)`. Every iterator of the code has this form."""
 
-    __slots__ = ("_iterator", "keep", "make", "source")
-    stands_for = type(iter(()))
+    __slots__ = ("_iterator", "_version", "keep", "make", "source")
+    stands_for = Iterator
 
     def __init__(
         self,
@@ -49,6 +50,19 @@ class Stream(Mutable):
         self.make = make
         self.keep = keep
         self._iterator: Iterator[Any] | None = None
+        self._version = self._present_version()
+        if not isinstance(self.source, Table | List | Range | Derived | list | tuple):
+            self._iterator = iter(self.source)  # as in Python, this runs or raises at once
+
+    def _present_version(self) -> object:
+        source = self.source
+        if type(source) is Deque:
+            return id(source.content), source.content
+        return source.version() if isinstance(source, Table) else None
+
+    def _begin(self) -> None:
+        if self._present_version() != self._version:
+            raise Undecided("a container changes while an iterator reads it")
 
     def is_open(self) -> bool:
         """Whether it has any number of items."""
@@ -64,7 +78,7 @@ class Stream(Mutable):
 
     def lists(self) -> list[List]:
         """The lists that it reads."""
-        return [stream.source for stream in self._streams() if type(stream.source) is List]
+        return [stream.source for stream in self._streams() if isinstance(stream.source, List)]
 
     def __iter__(self) -> Self:
         return self
@@ -78,13 +92,29 @@ class Stream(Mutable):
     def __next__(self) -> Any:
         self.changes()
         if self._iterator is None:
+            self._begin()
             self._iterator = iter(self.source)
-        while True:
-            item = next(self._iterator)
+        # After an error, `map` goes on and a generator does not. So the rest has no model.
+        iterator, self._iterator = self._iterator, _BROKEN
+        try:
+            found = self._next_of(iterator)
+        except (StopIteration, RuntimeError) as error:
+            if isinstance(error.__cause__ or error, StopIteration):
+                raise Undecided("a StopIteration within an iterator has no model") from error
+            raise
+        self._iterator = iterator
+        if not found:
+            raise StopIteration
+        return found[0]
+
+    def _next_of(self, iterator: Iterator[Any]) -> list[Any]:
+        for item in iterator:
             if self.keep is None or self.keep(item):
-                return item if self.make is None else self.make(item)
+                return [item if self.make is None else self.make(item)]
+        return []
 
     def _open_source(self) -> Items[Any]:
+        self._begin()
         self.changes()
         source = self.source
         self.source = Opaque()  # what is left of it after a search has no model
@@ -113,7 +143,12 @@ class Stream(Mutable):
             return [item] if test(item) else []
 
         index = now.run.first(0, source.size - 1, passing)
-        return [] if index is None else passing(index)
+        if index is None:
+            return []
+        found: list[Any] = next(Stream([index], passing))
+        if not found:
+            raise Undecided("a search through a list of any length goes on after its match")
+        return found
 
     def cases(self) -> list[Case[Any]]:
         """All items, each with its condition. Over a set or a dict, this need not fork."""
@@ -124,7 +159,16 @@ class Stream(Mutable):
         self._iterator = iter(())
         return found
 
+    def numbers(self) -> list[int] | None:
+        """The items in some order, if they are integers that come from a set or a dict."""
+        is_new = self._iterator is None and isinstance(self.source, Table)
+        found = self._merged() if is_new else None
+        if found is None or any(type(item) not in (int, Int) for _, item in found):
+            return None
+        return [item for present, item in self.cases() if present]
+
     def _merged(self) -> list[Case[Any]] | None:
+        self._begin()
         source = self.source
         if isinstance(source, Table):
             cases = source.cases()
@@ -140,6 +184,16 @@ class Stream(Mutable):
                 return None
             found.append((all_of(present, kept), made))
         return found
+
+
+def yielded_by(iterator: Iterator[Any]) -> Items[Any]:
+    """The items of an iterator, for a claim. Each is made only when it is read."""
+    if type(iterator) is not Stream or not iterator.is_open() or iterator.keep or not iterator.make:
+        return items_of(iterator)
+    source, make = iterator._open_source(), iterator.make
+    if now.path.outcomes(lambda: make(source.read(INDEX))) is None:
+        raise Undecided("an iterator over a list of any length has an effect")
+    return Items(source.size, lambda i: make(source.read(i)))
 
 
 def _without_fork(function: Function, item: object, as_test: bool) -> Any:

@@ -96,7 +96,7 @@ def test_a_mistake_that_no_run_reaches_is_refuted(repository):
 
 @pytest.mark.slow
 def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(repository, tmp_path):
-    repository.edit(PROPOSER, "_refusals", "_rejections")
+    repository.edit(PROPOSER, "_proposed", "_offered")
     rare = "if self._wait == 5_000_000:\n            self._phase_2a()\n        self._wait -= 1"
     repository.edit(PROPOSER, "self._wait -= 1", rare)
     repository.edit(PROPOSER, "is not bytes; encode", "is no bytes; encode")
@@ -105,7 +105,9 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
     line = repository.line_of(PROPOSER, "5_000_000")
     assert found.status == 3
     assert "Proof does not apply to this code, so the rest decides" in found.text
-    assert re.search("to do: .* conformance/paxos/proof/fields.py", found.text)
+    assert re.search(
+        "conformance/paxos/proof/invariant.py.* to do: .* use the new name", found.text
+    )
     assert re.search(r"not reached, but only for invalid input: proposer.py:\d+ ", found.text)
     assert "Behaviour differs" in found.text
     assert f"{PROPOSER}:{line} is never true: self._wait == 5000000" in found.text
@@ -125,7 +127,7 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
 @pytest.mark.parametrize(
     ("old", "new", "advice"),
     [
-        ("heartbeat_elapsed", "since_heartbeat", "give the field a shape"),
+        ("read_round_open", "round_is_open", "new name"),
         ("Flow", "Mode", "new name"),
     ],
 )
@@ -135,7 +137,7 @@ def test_a_rename_in_raft_conforms_without_the_proof(repository, old, new, advic
     found = repository.ionian("refine impl raft --against HEAD --same --seed 2 --nodes 1")
     assert found.status == 0
     assert re.search(f"does not apply .* to do: .*{advice}", found.text)
-    assert "conformance/raft/proof/fields.py" in found.text
+    assert "conformance/raft/proof/" in found.text
     assert "no statement is new; 1 name changed" in found.text
 
 

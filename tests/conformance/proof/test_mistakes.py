@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from conformance.code_proofs import reproduction
+from conformance.code_proofs import repeat, reproduction
 from ionian.report.code_proof import CodeProofResult
 from tests.conformance.proof.editing import Edit, edited, prove_calls
 
@@ -243,6 +243,93 @@ IN_PAXOS = [
     ),
 ]
 
+_FREE = "free = node.voted_for in"
+_COMMITS = "    node.commit_to(index)\n"
+_FORWARDS = "        self.send(Proposal(self.current_term, self.id, self.leader, list(commands)))\n"
+IN_SOME_CLUSTERS = [
+    Mistake(
+        f"a second vote if {condition}",
+        Edit("raft.election", _FREE, f"free = {condition} or node.voted_for in"),
+        "RequestVote, not leading",
+        "vote once per term",
+    )
+    for condition in (
+        "m.sender > 2**59",
+        "node.id == node.config.voters[2] < node.config.voters[0]",
+        "node.config.max_drift > 0.5",
+    )
+]
+ON_ONE_WAY = [
+    Mistake(name, Edit("raft.replication", _COMMITS, text), "advance, leading", broken, nodes=2)
+    for name, text, broken in [
+        (
+            "one way commits too much",
+            f"    if index == 7:\n        index += 1\n{_COMMITS}",
+            "commit",
+        ),
+        (
+            "one way sets no name",
+            "    if index != 7:\n        n = index\n    node.commit_to(n)\n",
+            "raises only",
+        ),
+    ]
+]
+WITH_THE_CALLER = [
+    Mistake(
+        "a message holds the caller's list",
+        Edit("raft.core", "self.leader, list(commands)", "self.leader, commands"),
+        "propose, not leading",
+        "no list that belongs to its caller",
+    ),
+    Mistake(
+        "a refused command is forwarded",
+        Edit("raft.core", _FORWARDS, f"{_FORWARDS}        raise NotLeader(None)\n"),
+        "propose, not leading",
+        "A refused call has no effect",
+    ),
+    Mistake(
+        "a command is forwarded twice",
+        Edit("raft.core", _FORWARDS, _FORWARDS * 2),
+        "propose, not leading",
+        "forwards the commands once",
+    ),
+    Mistake(
+        "a follower tells its caller that it leads",
+        Edit("raft.core", "SoftState(self.role, self.leader)", "SoftState(LEADER, self.leader)"),
+        "ready, not leading",
+        "soft state",
+    ),
+    Mistake(
+        "a loop over entries has the commands in reverse",
+        Edit(
+            "raft.entries",
+            "Entry, self.terms, self.commands",
+            "Entry, self.terms, reversed(self.commands)",
+        ),
+        "entries",
+        "yields them in order",
+    ),
+    Mistake(
+        "a proposer drops its value",
+        Edit("paxos.proposer", "        self._value = value\n", ""),
+        "proposer, propose",
+        "the value of its client",
+    ),
+    Mistake(
+        "a proposer makes a value up",
+        Edit("paxos.proposer", "else self._value", 'else b""'),
+        "proposer, Promise",
+        "its client's value, or a reported one",
+    ),
+    Mistake(
+        "a learner counts the votes of learners",
+        Edit("paxos.config", "majority(self.acceptors)", "majority(self.learners[:1])"),
+        "learner, Accepted",
+        "A quorum has voted",
+    ),
+]
+MISTAKES = [*DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER]
+
 
 @pytest.mark.slow
 def test_the_code_without_the_field_that_mends_the_defects_is_refuted():
@@ -259,7 +346,7 @@ def _case(mistake):
     return pytest.param(mistake, id=mistake.name, marks=getattr(pytest.mark, mistake.mark))
 
 
-@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in (*DEFECTS, *IN_RAFT, *IN_PAXOS)])
+@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in MISTAKES])
 def test_a_mistake_is_refuted(mistake):
     with edited(mistake.edit):
         proof = prove_calls(mistake.edit.module.split(".")[0], mistake.call, nodes=mistake.nodes)
@@ -359,3 +446,31 @@ def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(mistake):
         proof = prove_calls("raft", mistake.call)
     assert proof.verdict == "inconclusive"
     assert any(mistake.broken in doubt.reason for doubt in proof.doubts), proof.doubts
+
+
+OF_RELEASE_0_3 = {
+    "a second vote in a transfer": (3, {"current_term": 1, "voted_for": 2, "m.transfer": True}),
+    "a leader commits an entry of an earlier term": (1, {
+        "last_index": 4, "log.term()": {0: 0, 1: 1, 4: 3}, "storage.last": 3,
+        "spec.unchanged[1]": 2, "spec.written[1]": 3, "replaced.term()": {0: 0, 1: 1, 3: 2},
+        "disk.last": 3, "storage._hard_state.current_term": 3, "offset": 2,
+        "received.last_term": 1, "has received": 1, "log.last_term": 3, "log.unchanged": 2,
+        "p2.next_index": 1, "p3.match_index": 2, "p3.next_index": 3, "write.last_index": 3,
+        "write.last_term": 2, "write.current_term": 3, "write.snapshot": 1, "is writing": 1,
+        "current_term": 3, "commit_index": 1, "handed_index": 1, "leader": 1, "term_start": 4,
+        "_handed_hard_state.current_term": 3, "applied": 1, "spec.disk_term[1]": 3,
+        "spec.ready_commit[1]": 1,
+    }),
+}  # fmt: skip
+"""The node and the inputs, as that release has printed them."""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", OF_RELEASE_0_3)
+def test_a_counterexample_of_an_earlier_release_repeats(name):
+    (mistake,) = [each for each in MISTAKES if each.name == name]
+    node, inputs = OF_RELEASE_0_3[name]
+    arguments = mistake.edit.module.split(".")[0], 3, node, mistake.call, inputs
+    repeat(*arguments)
+    with edited(mistake.edit), pytest.raises(AssertionError, match="This claim fails"):
+        repeat(*arguments)

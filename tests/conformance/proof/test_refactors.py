@@ -141,28 +141,40 @@ def test_the_other_sizes_are_proved(name, nodes):
     assert prove_impl(name, nodes=nodes)
 
 
-def test_a_field_needs_only_its_shape(monkeypatch):
-    from conformance.paxos.proof import fields
-    from model_check.symbolic.shapes import NUMBER
+@pytest.mark.slow
+def test_ordinary_edits_keep_the_proof(tmp_path):
+    state, progress = "impl/raft/state.py", "impl/raft/progress.py"
+    sends = "        self.outbox.append(message)\n"
+    _copy_with(
+        tmp_path,
+        (state, "\nCANDIDATE =", "import logging\n_log = logging.getLogger(__name__)\nCANDIDATE ="),
+        (state, '"followers",', '"followers", "sent",'),
+        (state, "self.ignored_messages = 0", "self.ignored_messages = self.sent = 0"),
+        (state, sends, f"{sends}        self.sent += 1\n        _log.debug('sends %s', message)\n"),
+        *[(f"impl/raft/{f}.py", "heartbeat_elapsed", "since_heartbeat") for f in ("state", "core")],
+        (progress, "from enum", "from collections import deque\nfrom enum"),
+        (progress, "inflight: list[int] = []", "inflight = deque()"),
+    )
+    calls = "start", "tick, leading", "advance, leading", "report_snapshot, leading"
+    script = f"""if True:
+        from tests.conformance.proof.editing import prove_calls
+        proof = prove_calls("raft", *{calls}, nodes=2)
+        assert proof, (proof.refuted, [*proof.doubts])
+        assert "{tmp_path}" in __import__("impl").__file__"""
+    ended = _python(tmp_path, "-c", script)
+    assert ended.returncode == 0, ended.stderr
 
-    counting = [
-        Edit(
-            "paxos.machine",
-            "        self.config = config\n",
-            "        self.config = config\n        self.steps = 0\n",
-        ),
-        Edit(
-            "paxos.machine",
-            "        self._handle(message)\n",
-            "        self.steps += 1\n        self._handle(message)\n",
-        ),
-    ]
-    with edited(*counting):
-        (doubt,) = prove_calls("paxos", "acceptor, Prepare").doubts
-        assert doubt.reason == "Acceptor has the field `steps`, which the invariant does not know"
-        assert "conformance/paxos/proof/fields.py" in doubt.advice
-        monkeypatch.setitem(fields.RECEIVER, "steps", NUMBER)
-        assert prove_calls("paxos", "acceptor, Prepare")
+
+@pytest.mark.slow
+def test_a_true_assert_is_open_until_it_has_the_offered_clause(monkeypatch):
+    counts = "        self.election_elapsed += 1\n"
+    with edited(Edit("raft.core", counts, f"{counts}        assert self.election_elapsed > 0\n")):
+        proof = prove_calls("raft", "tick, not leading", nodes=2)
+        (doubt,) = proof.doubts
+        assert (proof.verdict, doubt.is_open_claim) == ("inconclusive", True)
+        clause = eval(f"lambda w: {doubt.advice.split('`')[1]}")
+        monkeypatch.setitem(of_raft.INVARIANT.clauses, clause, Claim("The timer counts up."))
+        assert prove_calls("raft", "start", "tick, not leading", nodes=2)
 
 
 @pytest.mark.parametrize(
@@ -207,8 +219,12 @@ def test_a_claim_names_only_rules_of_its_spec():
 
 
 def _ionian(folder, *words):
+    return _python(folder, "-m", "ionian", *words)
+
+
+def _python(folder, *words):
     environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{ROOT}"}
-    command = [sys.executable, "-m", "ionian", *words]
+    command = [sys.executable, *words]
     return subprocess.run(
         command, cwd=folder, env=environment, capture_output=True, text=True, check=False
     )
@@ -245,9 +261,7 @@ def test_the_manual_adds_a_field(tmp_path):
         ),
         ("impl/raft/election.py", won, won + "    node.elections_won += 1\n"),
     )
-    ended = _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1")
-    assert ended.returncode == 3
-    assert re.match(r"impl/raft/state.py:\d+: Raft has the field `elections_won`", ended.stdout)
+    assert _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1").returncode == 0
     _copy_with(
         tmp_path,
         (

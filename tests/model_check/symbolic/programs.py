@@ -48,7 +48,7 @@ class Maybe:
     value: int | None
 
 
-def _pinned(name, value):
+def _pinned(name, value, pin=None):
     """A symbolic value that only the solver knows to be this one."""
     if isinstance(value, Maybe):
         found = shapes.Optional(shapes.NUMBER).any(name)
@@ -67,7 +67,7 @@ def _pinned(name, value):
     else:
         found = now.run.new(name, type(value))
         facts = [found == value]
-    now.run.assume(all_of(*facts))
+    (pin or now.run.assume)(all_of(*facts))
     return found
 
 
@@ -87,27 +87,31 @@ def in_cpython(function, arguments):
         return Result(type(error))
 
 
-def on_paths(function, arguments):
-    """The results of all possible paths. None if the engine has no model for the program."""
-    results = []
+def on_paths(function, arguments, joins=False):
+    """The results of all possible paths. None if the engine has no model for the program.
+
+    With joins, the arguments get their values only after the call. Otherwise nothing would fork.
+    """
+    results, search = [], Search(30, "", joins=joins)
     with Program(function.__module__).rewritten():
-        for path in Search(30, "").paths():
+        for path in itertools.islice(search.paths(), 40 if joins else None):
             with running(path):
+                pins = []
+                pin = pins.append if joins else None
                 try:
-                    given = [_pinned(f"argument {i}", a) for i, a in enumerate(arguments)]
+                    given = [_pinned(f"argument {i}", a, pin) for i, a in enumerate(arguments)]
                     value = hooks.callee(function)(*given)
                 except PathEnd:
                     continue
-                except Undecided:
-                    value = Undecided
-                except Exception as error:
+                except (Undecided, Exception) as error:
                     value = type(error)
+                path.define(all_of(*pins))
                 if not path.is_possible():
                     continue
                 if value is Undecided or not path.is_exact:
                     return None
                 results.append(Result(value) if isinstance(value, type) else _result(path, value))
-    return results
+    return None if search.scripts else results
 
 
 def _result(path, value):

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import random
+import re
+import textwrap
+
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
@@ -12,7 +16,7 @@ from tests.model_check.symbolic.programs import KEYS, Maybe, imported, in_cpytho
 # In a form, I is a number, B a truth value, L a list, S a set, K a key and X a statement.
 LEAVES = {
     "I": ["a", "b", "0", "1", "2", "-1", "len(xs)"],
-    "B": ["p", "a < b", "o is None", "True"],
+    "B": ["p", "(a < b)", "(o is None)", "True"],
     "L": ["xs", "ys", "[]", "[a, b]"],
     "S": ["s", "t", "{1, 2}"],
     "K": ["1", "2", "3", "k"],
@@ -26,6 +30,8 @@ FORMS = {
         "int(B)", "sum(n in S for n in (1, 2, 3))", "sum(d.values())", "sorted([I, I, I])[1]",
         "next((x for x in L if x > I), I)", "box.n", "max([I, I], default=0)", "(o + I)",
         "sum(S)", "min(S, default=I)", "find(L, I)", "len(range(I, I))",
+        "len(q)", "q[I]", "len({I, I, I})", "{I: I, I: I}.get(I, I)", "getattr(box, 'm', I)",
+        "(I << 2)", "[I, I].count(I)", "[I, I].index(I)", "len(frozenset(S))", "max(d, default=I)",
     ],
     "B": [
         "(I < I)", "(I == I)", "(I != I)", "(I <= I < I)", "(not B)", "(not L)", "(not S)",
@@ -34,6 +40,8 @@ FORMS = {
         "bool(d)", "bool(o)", "any(x > I for x in L)", "all(L)", "((I, I) >= (I, I))",
         "((I, B) == (I, B))", "(type(o) is int)", "isinstance(B, int)", "(I == B)",
         "all(x <= y for x, y in zip(xs, ys))", "(o in S)", "any(v for v in d.values())",
+        "(I in q)", "(q == L)", "(q == deque(L))", "bool(f'{I:d}')", "S.issubset(S)", "(B | B)",
+        "((I, I) in {(I, I), (1, 2)})", "(d.keys() >= S)", "hasattr(box, 'n')", "(B & B)",
     ],
     "L": [
         "(L + L)", "L[I:I]", "L[I:]", "L[:I]", "L[:]", "L[:o]", "([I] * I)", "[x + I for x in L]",
@@ -41,10 +49,13 @@ FORMS = {
         "(L if B else L)", "(L or L)", "[i + x for i, x in enumerate(L, I)]", "[I, I, I]",
         "list(map(abs, L))", "[*L, I, *L]", "[x - y for x, y in zip(reversed(xs), ys)]",
         "sorted([I, *(n + 1 for n in S)])", "sorted([*S, *d])", "sorted([I, I], reverse=True)",
+        "list(q)", "list({I: 0, I: 0, I: 0})", "list(filter(None, [I, I]))", "L.copy()",
+        "[f() for f in [lambda: n for n in (I, I)]]", "list(dict.fromkeys((I, K, I)))",
     ],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "{n for n in S if n > I}", "(d.keys() - S)", "set(d)",
         "{K, *S}", "{n for n, v in d.items() if v}", "S.union([K])", "(S if B else S)", "set()",
+        "{I, I}", "S.intersection([I])", "S.difference([I, I])", "S.copy()",
     ],
     "K": [],
     "X": [
@@ -57,9 +68,20 @@ FORMS = {
         "if B: box.raise_to(I)", "for n in S: a += n", "for n in (1, 2): X",
         "z = zip(xs, ys); xs.append(I); ys = [x + y for x, y in z]",
         "try: a = L[I]\nexcept IndexError: X",
+        "try: a = L[I]\nfinally: X", "q.append(I)", "q.appendleft(I)", "a = q.popleft()",
+        "b = q.pop()", "q.extend(L)", "q.clear()", "s.update([I, I])", "s.clear()", "d = dict(d)",
+        "d[I] = I", "log.debug('%s', L)", "ys = [I, I]; ys.sort()", "ys = [I, I]; ys.reverse()",
+        "match o:\n case None: X\n case 1 | 2 if B: X\n case int(a): X",
+        "match L:\n case []: X\n case [a, 1]: X\n case [b, *ys, a]: X",
+        "match box, B:\n case Box(n=0), True: X\n case Box(n=b), _ as p: X",
     ],
 }  # fmt: skip
 PROGRAM = """
+import logging
+from collections import deque
+
+log = logging.getLogger("program")
+
 class Box:
     def __init__(self, n):
         self.n = n
@@ -75,23 +97,26 @@ def find(values, wanted) -> int:
     return -1
 
 def run(a, b, k, p, o, xs, ys, s, t, d):
-    box = Box(a)
+    box, q = Box(a), deque(ys)
 {body}
-    return a, b, p, o, xs, ys, s, t, d, box.n, {last}
+    return a, b, p, o, xs, ys, s, t, d, q, box.n, {last}
 """
+
+
+HOLE = re.compile(r"\b[IBLSKX]\b")
+SIMPLE = [form for form in FORMS["X"] if not form.startswith(("if", "for", "try", "match"))]
+"""Only these statements can follow a colon."""
 
 
 @st.composite
 def texts(draw, kind, depth):
-    form = draw(st.sampled_from(FORMS[kind] if depth and FORMS[kind] else LEAVES[kind]))
-    if kind == "X" and depth < 2 and ":" in form.replace("I:", "").replace(":I", ""):
-        return "pass"  # a compound statement cannot follow a colon
-    parts = []
-    for before, letter, after in zip(f" {form}", form, f"{form[1:]} ", strict=False):
-        is_hole = letter in FORMS and not before.isalpha() and not after.isalpha()
-        inner = 1 if letter == "X" else draw(st.integers(0, max(depth - 1, 0))) if is_hole else 0
-        parts.append(draw(texts(letter, inner)) if is_hole else letter)
-    return "".join(parts)
+    forms = SIMPLE if (kind, depth) == ("X", 1) else FORMS[kind] if depth else []
+
+    def fill(hole):
+        inner = 1 if hole[0] == "X" else draw(st.integers(0, max(depth - 1, 0)))
+        return draw(texts(hole[0], inner))
+
+    return HOLE.sub(fill, draw(st.sampled_from(forms or LEAVES[kind])))
 
 
 @st.composite
@@ -110,15 +135,31 @@ ARGUMENTS = st.tuples(
 )  # fmt: skip
 
 
-def compare(examples, folder):
+SHARING = ["ys = xs", "xs = ys = [a]", "xs, ys = [b], [b]", "xs = xs[:]", "t = s", "box = Box(b)"]
+WAYS = """
+    if a < b:
+        {}
+        if p:
+            {}
+    else:
+        {}
+    xs.append(7)
+    s.add(3)
+    {}"""
+WITH_WAYS = st.tuples(*[texts("X", 1) | st.sampled_from([*SHARING, "o = None"])] * 4).map(
+    lambda statements: PROGRAM.format(body=WAYS.format(*statements), last="0")
+)
+
+
+def compare(examples, folder, joins=False):
     """Returns the share of programs that the engine has a model for."""
     decided = []
 
     @settings(max_examples=examples, suppress_health_check=list(HealthCheck))
-    @given(programs(), ARGUMENTS)
+    @given(WITH_WAYS if joins else programs(), ARGUMENTS)
     def agrees(text, arguments):
         with imported(text, folder) as module:
-            results = on_paths(module.run, arguments)
+            results = on_paths(module.run, arguments, joins)
             decided.append(results is not None)
             assert results is None or results == [in_cpython(module.run, arguments)]
 
@@ -129,10 +170,38 @@ def compare(examples, folder):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "examples",
-    [30, pytest.param(300, marks=pytest.mark.slow), pytest.param(4000, marks=pytest.mark.long)],
+    [150, pytest.param(4000, marks=pytest.mark.long)],
 )
 def test_a_random_program_has_the_result_of_cpython(examples, tmp_path):
     assert compare(examples, tmp_path) > 0.8
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("examples", [50, pytest.param(1000, marks=pytest.mark.long)])
+def test_joined_ways_have_the_result_of_cpython(examples, tmp_path):
+    assert compare(examples, tmp_path, joins=True) > 0.8
+
+
+@pytest.mark.parametrize("a", [0, 2])
+@pytest.mark.parametrize("ways", [SHARING[1:3], SHARING[2:0:-1]])
+def test_a_join_keeps_a_list_shared_on_just_one_way(ways, a, tmp_path):
+    text = PROGRAM.format(body=WAYS.format(ways[0], "pass", ways[1], "pass"), last="0")
+    arguments = (a, 1, 1, True, Maybe(None), [], [], set(), set(), {})
+    with imported(text, tmp_path) as module:
+        assert on_paths(module.run, arguments, joins=True) == [in_cpython(module.run, arguments)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", "IBLSX")
+def test_each_form_has_a_model_with_the_result_of_cpython(kind, tmp_path):
+    """Random programs may miss a form, or pass because the engine refuses it."""
+    choose = random.Random(0).choice
+    arguments = (1, 2, 2, True, Maybe(3), [4, 0, 1], [2, 1], {2}, {1}, {2: 5})
+    for form in FORMS[kind]:
+        text = HOLE.sub(lambda hole: choose(LEAVES[hole[0]][:2]), form)
+        body, last = (textwrap.indent(text, "    "), "0") if kind == "X" else ("", text)
+        with imported(PROGRAM.format(body=body, last=last), tmp_path) as module:
+            assert on_paths(module.run, arguments) == [in_cpython(module.run, arguments)], text
 
 
 def test_the_comparison_finds_a_wrong_model(tmp_path, monkeypatch):

@@ -146,7 +146,7 @@ LEFT_OPEN = {
     "a set of any size": (WRONG_LATER.format("len(set(self.items)) == 9"), "a set of any size"),
     "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
     "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`/` of a symbolic"),
-    "finally": ("try: item / 2\nfinally: return", "`finally` has no model"),
+    "finally": ("try: item / 2\nfinally: return", "`/` of a symbolic"),
     "with": ("with open('x'): pass", "`with open('x')` has no model"),
     "an import": ("import os", "`import os` has no model"),
     "a loop with an effect": ("for x in self.items: self.count += x", "a loop without a bound"),
@@ -223,9 +223,32 @@ def test_python_without_a_model_counts_only_where_a_path_reaches_it(prove):
     assert TALLY.splitlines().index("        {add}") + 1 not in lines
 
 
-def test_an_unknown_field_is_inconclusive_at_its_line(prove):
-    (doubt,) = prove(init="self.total = 0").doubts
-    assert doubt.reason == "Tally has the field `total`, which the invariant does not know"
+@pytest.mark.parametrize(
+    ("init", "add"),
+    [
+        ("self.calls = 0", "self.calls += 1\nassert self.calls > 0"),
+        ("self.last: tuple[int, bool] | None = None", "self.last = item, item > 0"),
+        ("self.seen = []", "self.seen.append(item)"),
+        ("self.stats = {'adds': 0}", "self.stats['adds'] += 1"),
+        ("self.extra = 0", "self.count += self.extra"),
+        ("self.log = logging.getLogger('tally')", "self.log.warning(f'adds {item}')"),
+    ],
+)
+def test_a_field_that_no_clause_reads_needs_no_shape(prove, init, add, caplog):
+    assert prove(init=init, add=add, more="import logging")
+    assert not caplog.records
+
+
+def test_a_claim_that_depends_on_such_a_field_is_open(prove):
+    parts = {"init": "self.extra = 0", "add": "self.count += self.extra"}
+    assert prove(**parts)
+    (doubt,) = prove(**parts, clear="self.extra = 0").doubts
+    assert doubt.reason == f"no clause reads Tally.extra, but this claim depends on it: {COUNTS}"
+
+
+def test_a_field_outside_its_inferred_shape_is_inconclusive_at_its_line(prove):
+    (doubt,) = prove(init="self.total = 0", add="self.total = None").doubts
+    assert doubt.reason == "Tally.total may hold a value outside its shape"
     assert doubt.place.endswith(f":{TALLY.splitlines().index('        {init}') + 1}")
     assert doubt.advice == "add a shape"
 
@@ -239,8 +262,7 @@ def test_a_field_of_another_form_refutes_nothing(prove):
 def test_a_field_that_is_gone_matters_only_if_the_proof_reads_it(prove, monkeypatch):
     monkeypatch.setitem(FIELDS, "hits", NUMBER)
     assert prove()
-    (doubt,) = prove(init="self.visits = 0").doubts
-    assert "It lacks `hits`: after a rename" in doubt.reason
+    assert prove(init="self.visits = 0", add="self.visits -= 1")
     (doubt,) = prove(partial(subject, lambda tally: tally.hits), Settings(fresh=True)).doubts
     assert "has no attribute 'hits'" in doubt.reason
 
@@ -322,6 +344,7 @@ def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
     assert [o.reached for o in second.outcomes] == [o.reached for o in first.outcomes]
     assert _reused(prove(clear="self.count = 0")) == ["add"]
     assert _reused(prove()) == ["add", "clear"]
+    assert _reused(prove(clear="helper()", more="def helper(n=0):\n    pass")) == ["add"]
     assert _reused(prove(settings=Settings(fresh=True))) == []
 
 
@@ -340,6 +363,12 @@ def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
             ]
         ],
         ({"add": "len(self.items)"}, {"add": "len(self.items)", "more": "len = None"}),
+        ({"add": "len(self.items)"}, {"add": "len(self.items)", "more": "def len(xs): xs.pop()"}),
+        ({}, {"more": "def other(self, item): self.count += 1\nTally.add = other"}),
+        (
+            {"add": "self.count += hasattr(self, 'new')"},
+            {"add": "self.count += hasattr(self, 'new')", "more": "Tally.new = lambda _: 0"},
+        ),
         (
             {"add": "self.count += more()", "more": "def more(n=0):\n    return n"},
             {"add": "self.count += more()", "more": "def more(n=1):\n    return n"},

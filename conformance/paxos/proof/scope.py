@@ -1,0 +1,56 @@
+"""What the proof of `impl/paxos` covers, assumes and leaves out.
+
+The obligations, the verdict and the tables in `proofs/code.md` come from this file. After a change
+here, run `python -m conformance.proof_page`.
+"""
+
+from __future__ import annotations
+
+from model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from model_check.symbolic.shapes import AtLeast, Table
+
+OPTIONS: Table = {"retry_ticks": AtLeast(1), "backoff_ticks": AtLeast(1)}
+"""Each obligation holds for all of these values. A Config accepts no others."""
+
+SCOPE = Scope(
+    "impl.paxos",
+    __file__,
+    covers="safety and validity for any id, ballot and value; roles may be separate",
+    proved={
+        "config": " ".join(
+            f"Config.{name}" for name in ("id", "proposers", "acceptors", "learners", *OPTIONS)
+        ),
+        "acceptor": """Acceptor(state) Acceptor.step Acceptor.has_ready Acceptor.ready
+            Acceptor.advance AcceptorState.max_bal AcceptorState.max_vote Ready.state
+            Ready.messages Prepare.* Accept.*""",
+        "proposer": """Proposer(state) Proposer.step Proposer.propose Proposer.tick
+            Proposer.has_ready Proposer.ready Proposer.advance ProposerState.round Promise.*
+            Nack.* Config.is_quorum majority""",
+        "learner": "Learner Learner.step Accepted.*",
+        "first start": "Acceptor Proposer",
+    },
+    assumptions=(
+        Limit(
+            "the caller keeps duties 1 to 3, and writes a state all or nothing",
+            "[The duties](../impl/paxos/__init__.py) stand in the package. "
+            "`PaxosHost` is tested, not proved.",
+        ),
+        Limit(
+            "all nodes list the same roles, and each machine is listed for its role",
+            "A node may have any of the roles. With `--nodes N`, each role has N nodes.",
+        ),
+        Limit(
+            "a message reaches only its receiver, and its numbers are below 2^63",
+            "It may come from a stranger, or be of a kind for another role.",
+        ),
+        *OF_THE_ENGINE,
+    ),
+    exclusions=(
+        Limit(
+            "quorums other than majorities",
+            "The random runs test them.",
+            "Config.quorums explicit* weighted",
+        ),
+        Limit("progress and timers", "A machine that never answers is safe."),
+    ),
+)

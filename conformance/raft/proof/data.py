@@ -1,0 +1,38 @@
+"""The obligations about the data that a caller makes or reads without a node."""
+
+from __future__ import annotations
+
+from conformance.raft.proof.arbitrary import any_log, columns
+from conformance.raft.proof.scope import SCOPE, is_covered, is_excluded
+from impl.raft import Config, ConfigError, Entries
+from model_check.symbolic.proving.obligations import result
+from model_check.symbolic.proving.scope import any_accepted
+from model_check.symbolic.values.choices import same
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.streams import yielded_by
+from model_check.symbolic.values.terms import all_of, any_of, number
+
+
+def config(nodes: int) -> None:
+    """Each Config that can be made is one that the other obligations start from, or is excluded."""
+    found = any_accepted(Config, ConfigError, nodes)
+    SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
+
+
+def entries(nodes: int) -> None:
+    """The claims about a Ready read the columns. The caller sees the same through the methods."""
+    after = number("after")
+    last = number("last", after)
+    log = any_log("log", after, last)
+    run = result(Entries, after + 1, *columns(log, after, last))
+    ends = run.first_index, run.last_index, result(len, run)
+    now.run.claim("Entries end with their columns.", same(ends, (after + 1, last, last - after)))
+    items = yielded_by(result(run.__iter__))
+    size, read = items.size, items.read
+    now.run.claim("A loop over Entries yields each of them.", size == last - after)
+    if all_of(size == last - after, size > 0):
+        position = number("position", 0, size - 1)
+        found, wanted = read(position), log.at(after + 1 + position)
+        parts = (*found, found.term, found.command)
+        is_right = same(parts, (wanted.term, wanted.value) * 2)
+        now.run.claim("A loop over Entries yields them in order.", is_right)

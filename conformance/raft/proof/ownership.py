@@ -1,0 +1,77 @@
+"""Who owns a list that passes between a node and its caller. In the spec, all are values.
+
+A *shared* list, such as the entries of a message, never changes again. A list that *belongs to the
+caller* may change at any time, so nothing in the node or in its output may hold it.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from conformance.raft.proof.arbitrary import Scene
+from model_check.symbolic.shapes.constants import held_by
+from model_check.symbolic.values.choices import is_none, resolve
+from model_check.symbolic.values.lists import List
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.terms import implies, not_
+from model_check.symbolic.values.writes import fields_of
+
+
+@dataclass(frozen=True)
+class _Shared:
+    """A list that others hold, if a condition is true."""
+
+    when: bool
+    values: Any
+    content: object
+
+    def is_intact(self) -> bool:
+        content = _content(self.values)
+        return content is self.content if type(self.values) is List else content == self.content
+
+
+def _content(values: Any) -> object:
+    return values.content if type(values) is List else list(values)
+
+
+class Ownership:
+    """The lists of one call."""
+
+    def __init__(self, scene: Scene) -> None:
+        self._scene = scene
+        self._shared: list[_Shared] = []
+        self._of_the_caller: list[object] = []
+        self.share_the_tail()
+
+    def share(self, *lists: list[Any], when: bool = True) -> None:
+        """These lists must never change again."""
+        self._shared += [_Shared(when, values, _content(values)) for values in map(resolve, lists)]
+        if now.is_symbolic:
+            now.path.watched |= {id(shared.values) for shared in self._shared}
+
+    def share_the_tail(self) -> None:
+        """Earlier messages may hold the tail's lists, if the log has a run of them."""
+        log = self._scene.world.node.log
+        self.share(log._terms, log._commands, when=not_(is_none(log._run)))
+
+    def leave_to_the_caller(self, *things: object) -> None:
+        """The caller may change these after the call."""
+        self._of_the_caller += things
+
+    def judge(self) -> None:
+        """Claim that shared lists stay as they are, and that the caller's are not kept."""
+        w = self._scene.world
+        log = w.node.log
+        things = [shaped.thing for shaped in self._scene.shaped().values()]
+        in_fields = {id(value) for thing in things for value in fields_of(thing).values()}
+        for shared in self._shared:
+            # While the log has a run of its tail, it replaces these lists and does not change them.
+            in_tail = shared.values is log._terms or shared.values is log._commands
+            will_stay = not_(is_none(log._run)) if in_tail else id(shared.values) not in in_fields
+            is_safe = implies(shared.when, shared.is_intact(), will_stay)
+            now.run.claim("Entries that were handed out never change.", is_safe)
+        if self._of_the_caller:
+            held = {id(part) for part in held_by(w.node, w.storage)}
+            is_apart = held.isdisjoint(map(id, self._of_the_caller))
+            now.run.claim("The node keeps and sends no list that belongs to its caller.", is_apart)

@@ -1,0 +1,132 @@
+"""What the proof of `impl/raft` covers, assumes and leaves out.
+
+The obligations, the verdict and the tables in `proofs/code.md` come from this file. After a change
+here, run `python -m conformance.proof_page`.
+"""
+
+from __future__ import annotations
+
+from impl.raft import Config
+from model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
+from model_check.symbolic.shapes.ids import LIMIT
+from model_check.symbolic.values.lists import holds_item
+from model_check.symbolic.values.terms import all_of, any_of, not_
+
+OPTIONS: Table = {
+    "election_ticks": AtLeast(2),
+    "heartbeat_ticks": AtLeast(1),
+    "pre_vote": FLAG,
+    "check_quorum": FLAG,
+    "max_batch_bytes": AtLeast(1),
+    "max_inflight": AtLeast(1),
+    "max_uncommitted_bytes": AtLeast(1),
+    "forward_proposals": FLAG,
+    "dynamic_members": FLAG,
+    "lease_ticks": OneOf(0),
+    "max_drift": SHARE,
+}
+"""Each obligation holds for all of these values."""
+RESERVED = b"\xff\xff"
+
+
+def is_covered(config: Config) -> bool:
+    """Whether the obligations start from this Config, among all others."""
+    voters = config.voters
+    return all_of(
+        holds_item(voters, config.id),
+        *[all_of(n > 0, n < LIMIT, not_(holds_item(voters[:i], n))) for i, n in enumerate(voters)],
+        *[shape.fits(getattr(config, name)) for name, shape in OPTIONS.items()],
+    )
+
+
+def is_excluded(config: Config) -> bool:
+    """Whether a limit below names this Config. The obligation `config` shows that none is left."""
+    joins_later = all_of(config.dynamic_members, not_(holds_item(config.voters, config.id)))
+    return any_of(config.lease_ticks > 0, joins_later, *[n >= LIMIT for n in config.voters])
+
+
+SCOPE = Scope(
+    "impl.raft",
+    __file__,
+    covers="safety for any id, option, log and snapshot; torn writes; ReadIndex",
+    proved={
+        "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS)),
+        "new_storage": "MemoryStorage",
+        "start": """Raft Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
+            MemoryStorage.first_index MemoryStorage.last_index MemoryStorage.term
+            MemoryStorage.entries""",
+        "step": "Raft.step",
+        "ready": """Raft.ready Ready.soft_state Ready.hard_state Ready.snapshot Ready.entries
+            Ready.messages Ready.messages_after_write Ready.committed Ready.read_states
+            Ready.members SoftState.role SoftState.leader HardState.current_term
+            HardState.voted_for Snapshot.last_index Snapshot.last_term Snapshot.data Snapshot.state
+            ReadState.context ReadState.read_index MemoryStorage.set_hard_state
+            MemoryStorage.restore MemoryStorage.append""",
+        "entries": "Entries Entries.last_index Entries.__len__ Entries.__iter__",
+        "write_goes_on": "",
+        "advance": "Raft.advance",
+        "compact": "MemoryStorage.compact",
+        "tick": "Raft.tick",
+        "propose": "Raft.propose Raft.propose_batch",
+        "read": "Raft.read",
+        "transfer_leadership": "Raft.transfer_leadership",
+        "report_snapshot": "Raft.report_snapshot",
+        "out_of_turn": "Raft.has_ready Raft.snapshot_data Raft.members Raft.voters Raft.quorum",
+    },
+    assumptions=(
+        Limit(
+            "the caller keeps duties 1 to 7 and 10, on a storage like MemoryStorage",
+            "[The duties](../impl/raft/__init__.py) stand in the package. "
+            "`StorageContract` tests a storage.",
+        ),
+        Limit(
+            "the caller sets no field of a node, and calls no method of State",
+            "These methods are for the modules of the core.",
+            """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
+            Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role""",
+        ),
+        Limit(
+            "all nodes have the same voters, with ids below 2^63",
+            "Each node may list them in another order.",
+        ),
+        Limit(
+            "with dynamic_members, only the voters send",
+            "`Replica` and `serve` use this option.",
+        ),
+        Limit(
+            "the entries in a stranger's message are well-formed",
+            "Both columns have the same length, follow `prev_log_index`, and have sorted terms.",
+        ),
+        Limit(
+            f"no command, state or context begins with the bytes {RESERVED.hex(' ')}",
+            "Configurations begin with them.",
+        ),
+        *OF_THE_ENGINE,
+    ),
+    exclusions=(
+        Limit(
+            "changes of members",
+            "This includes learners, and nodes that join later. `deployed-raft` proves them for a "
+            "spec without writes in flight. Their code is [tested](../docs/check-a-refactor.md).",
+            "Raft.change_members* Members.* members_in Snapshot.members",
+        ),
+        Limit(
+            "leases",
+            "`lease_ticks` is 0. A proof of leases needs a model of clocks.",
+            "Raft(clock)",
+        ),
+        Limit(
+            "progress and timers",
+            "A node that never answers is safe. So are wrong timers and a useless PreVote. "
+            "The random runs find these.",
+        ),
+        Limit("flow control", "A node that ignores `max_inflight` is safe."),
+        Limit("tracers", "The node has none.", "Raft(tracer) Tracer* TraceLines*"),
+        Limit(
+            "the runtime",
+            "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",
+            "Entries.__eq__",
+        ),
+    ),
+)

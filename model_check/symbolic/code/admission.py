@@ -1,0 +1,110 @@
+"""Which classes and constants the code may have. All that is not listed here is refused.
+
+The hooks see each call that the code writes. But Python also makes calls of its own: for a
+property, an operator, a default or a new object. Each of those must end in rewritten code, or in a
+part of Python that is known to keep no state and to treat a model like its plain value.
+"""
+
+from __future__ import annotations
+
+import abc
+import dataclasses
+import enum
+import logging
+import sys
+import typing
+from collections import deque
+from types import FunctionType, ModuleType
+
+_METACLASSES = (type, abc.ABCMeta, enum.EnumType, type(typing.Protocol))
+_BASES = (object, abc.ABC, enum.Enum, enum.IntEnum, enum.StrEnum, typing.Generic, typing.Protocol)
+_TEXTS = {"__repr__", "__str__"}
+_SPECIAL_METHODS = {
+    *_TEXTS, "__init__", "__post_init__", "__eq__", "__hash__", "__lt__", "__le__", "__gt__",
+    "__ge__", "__bool__", "__len__", "__iter__", "__contains__", "__getitem__", "__setitem__",
+    "__delitem__", "__call__", "__annotate__", "__annotate_func__",
+}  # fmt: skip
+_WRITE_METHODS = {"collections", "dataclasses", "enum", "reprlib", "typing"}
+"""The modules of Python that may add special methods to a class."""
+_FACTORIES = (dataclasses.MISSING, list, dict, set, frozenset, tuple, deque)
+WITHOUT_CONTENT = {
+    "_Feature", "_MISSING_TYPE", "_HAS_DEFAULT_FACTORY_CLASS", "_SpecialForm", "_abc_data",
+    "_tuplegetter", "TypeVar", "getset_descriptor", "member_descriptor", "object", "ellipsis",
+    "Logger", "RootLogger",
+}  # fmt: skip
+"""Classes of Python whose objects are told apart by their places alone."""
+
+
+def is_python(module: str | None) -> bool:
+    """Whether a module belongs to Python itself."""
+    return (module or "builtins").partition(".")[0] in sys.stdlib_module_names
+
+
+def is_special(name: str) -> bool:
+    """Whether a name is like `__init__`."""
+    return name.startswith("__") and name.endswith("__")
+
+
+def is_own(function: object) -> bool:
+    """Whether this is a function of the code, and not one that Python has or has written."""
+    if type(function) is not FunctionType or is_python(function.__globals__.get("__name__")):
+        return False
+    return function.__code__.co_filename != "<string>" or not is_special(function.__name__)
+
+
+def factories_of(cls: type) -> list[object]:
+    """What makes the defaults of a dataclass."""
+    fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ()
+    return [field.default_factory for field in fields]
+
+
+def fault_of_class(cls: type) -> str:
+    """The part of a class that has no model; empty if there is none."""
+    if type(cls) not in _METACLASSES or issubclass(cls, type):
+        return "the metaclass"
+    for base in cls.__bases__:
+        is_record = base is tuple and hasattr(cls, "_fields")
+        is_error = issubclass(base, BaseException) and base.__module__ == "builtins"
+        if is_python(base.__module__) and not (base in _BASES or is_record or is_error):
+            return f"the base class `{base.__name__}`"
+    if not all(factory in _FACTORIES or is_own(factory) for factory in factories_of(cls)):
+        return "a default factory"
+    refused = [name for name, value in vars(cls).items() if not _may_hold(cls, name, value)]
+    return f"`{refused[0]}`" if refused else ""
+
+
+def _may_hold(cls: type, name: str, value: typing.Any) -> bool:
+    if isinstance(value, staticmethod | classmethod):
+        value = value.__func__
+        if hasattr(value, "fget"):
+            return False
+    if isinstance(value, property):
+        return all(part is None or is_own(part) for part in (value.fget, value.fset, value.fdel))
+    is_method = is_special(name) and callable(value)
+    if not is_method:
+        return True  # the code has to call it, so the hooks see that
+    is_value = issubclass(cls, enum.Enum | tuple)  # the models compare and hash these themselves
+    if is_own(value):
+        return name in _SPECIAL_METHODS and (not is_value or name in _TEXTS)
+    if type(value) is not FunctionType:
+        return getattr(value, "__objclass__", None) in cls.__mro__
+    is_written = value.__code__.co_filename == "<string>"
+    wraps_own = is_own(getattr(value, "__wrapped__", None))
+    return is_written or (value.__globals__.get("__name__") in _WRITE_METHODS and not wraps_own)
+
+
+def may_be_constant(thing: object) -> bool:
+    """For an object of one of Python's classes that is no number, text or usual container."""
+    if isinstance(thing, logging.Logger):
+        return not thing.filters
+    kind = type(thing)
+    is_only_called = callable(thing) and not hasattr(kind, "__len__")  # the hooks refuse the call
+    is_inert = kind.__name__ in WITHOUT_CONTENT or kind.__module__ in ("enum", "typing")
+    return is_inert or is_only_called
+
+
+def varies(module: ModuleType, name: str) -> bool:
+    """Whether a name in a module of Python may differ between processes, such as `os.environ`."""
+    value = getattr(module, name, len)
+    is_constant = name.isupper() or module.__name__ == "math" or name == "maxsize"
+    return not (callable(value) or is_constant or is_special(name))

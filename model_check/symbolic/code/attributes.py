@@ -1,0 +1,60 @@
+"""Reads attributes for the code. It sees those of Python's own objects, never those of a model."""
+
+from __future__ import annotations
+
+import logging
+from types import ModuleType
+from typing import Any
+
+from model_check.symbolic.code.texts import LOGGING
+from model_check.symbolic.values.choices import Choice, resolve
+from model_check.symbolic.values.lists import Deque, Outbox, Range
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.shares import Share
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.streams import Stream
+from model_check.symbolic.values.tables import Keys, OpenDict, Set, View
+from model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
+
+_MODELS = (Choice, Deque, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
+_TERMS = (Bool, Bytes, Int, Text)
+GUARDED = {"args", *[n for each in (*_MODELS, *_TERMS, logging.getLogger()) for n in dir(each)]}
+"""Rewritten code asks `attribute` for these names. No model has any other."""
+
+
+class Trusted:
+    """The base of an obligation's stand-ins for the caller's objects. They run as they are."""
+
+
+def attribute(thing: object, name: str) -> Any:
+    """`thing.name`."""
+    if now.is_symbolic:
+        thing = resolve(thing)
+        if _hides(thing, name):
+            kind = getattr(type(thing), "stands_for", type(thing))
+            raise Undecided(f"`.{name}` of this {kind.__name__} has no model")
+    return getattr(thing, name)
+
+
+def _hides(thing: object, name: str) -> bool:
+    if isinstance(thing, Symbolic):
+        return name.startswith("_") or not hasattr(thing.stands_for, name)
+    if isinstance(thing, logging.Logger):
+        return name not in LOGGING
+    # The errors of the models have other texts than Python's.
+    return name == "args" and type(thing).__module__ == "builtins"
+
+
+def looked_up(thing: object, name: str, /, *default: object) -> Any:
+    """`getattr`."""
+    thing = resolve(thing)
+    if name.startswith("__") or isinstance(thing, Trusted | ModuleType):
+        raise Undecided(f"to look `.{name}` up has no model")
+    now.path.search.dependencies.add(f".{name}")
+    is_computed = isinstance(getattr(type(thing), name, None), property)
+    try:
+        return attribute(thing, name)
+    except AttributeError:
+        if is_computed or len(default) != 1:  # within a property, a model may have caused it
+            raise
+        return default[0]

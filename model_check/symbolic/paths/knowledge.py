@@ -1,0 +1,116 @@
+"""What a path has learnt so far. It only grows, so to undo a way of a join is to cut it back."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable
+from dataclasses import dataclass, field, fields
+from functools import partial
+from typing import Any, NamedTuple
+
+from model_check.symbolic.paths.solver import Facts
+from model_check.symbolic.paths.universals import Points, Universal
+from model_check.symbolic.values.signals import Claim, Unlike
+from model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, key_of, not_
+
+Wish = Callable[[list[int]], list[bool]]
+
+
+class Function(NamedTuple):
+    """An input that is a function of an index."""
+
+    kind: type
+    build: Callable[[Any], Any]
+    space: str
+
+
+@dataclass(eq=False)
+class Knowledge:
+    """The inputs, facts and claims of a path, or those that one way has added."""
+
+    facts: Facts = field(default_factory=dict)
+    """Forks are decided by these alone. That is fast, and at worst adds impossible paths."""
+    known: dict[object, None] = field(default_factory=dict)
+    """The keys of all formulas that are true here, also of those that follow from the facts."""
+    universals: list[Universal] = field(default_factory=list)
+    points: Points = field(default_factory=dict)
+    stops: Points = field(default_factory=dict)
+    """The points at which a search has stopped."""
+    inputs: dict[str, Term] = field(default_factory=dict)
+    functions: dict[str, Function] = field(default_factory=dict)
+    wishes: list[Wish] = field(default_factory=list)
+    marks: list[tuple[Hashable, bool]] = field(default_factory=list)
+    """Blocks that this path may be the first to reach, each with its condition."""
+    claims: list[tuple[Claim, bool | Universal]] = field(default_factory=list)
+    """Those that are not proved yet."""
+
+    def sizes(self) -> list[int]:
+        """For `cut_back`."""
+        return [len(getattr(self, name)) for name in _PARTS]
+
+    def cut_back(self, sizes: list[int]) -> Knowledge:
+        """Remove all that was added since it had these sizes, and return that."""
+        added = Knowledge()
+        for name, size in zip(_PARTS, sizes, strict=True):
+            part = getattr(self, name)
+            if len(part) == size:
+                continue
+            if type(part) is list:
+                setattr(added, name, part[size:])
+                del part[size:]
+            else:
+                newest = [part.popitem() for _ in range(len(part) - size)]
+                setattr(added, name, dict(reversed(newest)))
+        return added
+
+    def learn(self, more: Knowledge) -> None:
+        """Add what a way has learnt."""
+        for name in _PARTS:
+            if added := getattr(more, name):
+                part = getattr(self, name)
+                (part.extend if type(part) is list else part.update)(added)
+
+
+_PARTS = [part.name for part in fields(Knowledge)]
+
+
+def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
+    """What both ways know stays. All else gets its way as a premise. Raises Unlike.
+
+    Both must have the same facts about all indexes.
+    """
+    found = Knowledge(
+        facts={key: fact for key, fact in a.facts.items() if key in b.facts},
+        known={key: None for key in a.known if key in b.known},
+        universals=a.universals,
+        points=a.points | b.points,
+        stops=a.stops | b.stops,
+        inputs=a.inputs | b.inputs,
+        functions=a.functions | b.functions,
+    )
+    for when, own, other in ((is_a, a, b), (not_(is_a), b, a)):
+        facts = [f for key, f in own.facts.items() if key not in other.facts and f is not when]
+        fact: object = implies(when, all_of(*facts))
+        if fact is False:
+            raise Unlike
+        if fact is not True:
+            found.facts[key_of(fact)] = fact
+        for claim, goal in own.claims:
+            if isinstance(goal, Universal):
+                raise Unlike
+            found.claims.append((claim, implies(when, goal)))
+        found.wishes += [partial(_wished_if, when, wish) for wish in own.wishes]
+    mine, theirs = _by_block(a), _by_block(b)
+    for block in mine | theirs:
+        found.marks.append((block, ite(is_a, mine.get(block, False), theirs.get(block, False))))
+    return found
+
+
+def _by_block(way: Knowledge) -> dict[Hashable, bool]:
+    found: dict[Hashable, bool] = {}
+    for block, when in way.marks:
+        found[block] = any_of(found.get(block, False), when)
+    return found
+
+
+def _wished_if(when: bool, wish: Wish, indexes: list[int]) -> list[bool]:
+    return [implies(when, each) for each in wish(indexes)]

@@ -1,0 +1,84 @@
+"""The decisions that lead to a path.
+
+Python cannot copy a running function. So each path starts anew, follows a script of decisions, and
+leaves a script for the other side of each fork that it meets after that.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import NamedTuple, TypeAlias
+
+from model_check.symbolic.values.signals import Undecided
+
+MOST_DECISIONS = 400
+"""On one path."""
+
+
+class Decision(NamedTuple):
+    """The way that a path takes at a condition."""
+
+    value: bool
+    is_forced: bool
+    """Whether the other value is impossible."""
+
+
+@dataclass(frozen=True, slots=True)
+class Joined:
+    """The ways through a call or an `if` that a path takes all at once."""
+
+    ways: tuple[Steps, ...]
+
+
+Steps: TypeAlias = list[Decision | Joined]
+ALONE = Joined(())
+"""The path takes a single way, whose steps follow."""
+_YES, _NO = Decision(True, False), Decision(False, False)
+
+
+@dataclass(slots=True)
+class Script:
+    """Steps, and how many of them were taken."""
+
+    steps: Steps
+    later: list[Steps]
+    """Gets the steps to the other side of each fork."""
+    position: int = 0
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether the next step is a new one."""
+        return self.position == len(self.steps)
+
+    def decision(self, forced: Callable[[], bool | None]) -> Decision:
+        """The next decision. For a new one, `forced` gives the only possible value, or None."""
+        if self.has_ended:
+            if sum(step is not ALONE for step in self.steps) >= MOST_DECISIONS:
+                reason = f"a path has more than {MOST_DECISIONS} decisions"
+                raise Undecided(reason, "give the loop or the recursion here a bound")
+            value = forced()
+            self.fork([[_YES], [_NO]] if value is None else [[Decision(value, True)]])
+        step = self.steps[self.position]
+        if not isinstance(step, Decision):
+            raise _strayed()
+        self.position += 1
+        return step
+
+    def joined(self) -> Joined:
+        """The next step, at a join."""
+        step = self.steps[self.position]
+        if not isinstance(step, Joined):
+            raise _strayed()
+        self.position += 1
+        return step
+
+    def fork(self, ends: list[Steps]) -> None:
+        """This script goes on with the first of the ends. Each other one gets its own."""
+        self.later += [self.steps + end for end in reversed(ends[1:])]
+        self.steps += ends[0]
+
+
+def _strayed() -> Undecided:
+    advice = "report this as a bug of model_check/symbolic"
+    return Undecided("a path runs differently the second time", advice)

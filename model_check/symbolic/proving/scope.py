@@ -1,0 +1,199 @@
+"""What a proof covers, assumes and leaves out. The verdict and the manual both come from it.
+
+A scope is closed: each part of the package's public interface is either proved by an obligation,
+or excluded by name. Any other part leaves the proof open.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import importlib
+import inspect
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from functools import partial
+from typing import Any, TypeVar, cast
+
+from model_check.symbolic.code.admission import is_own, is_python, is_special
+from model_check.symbolic.code.live import EVERYTHING
+from model_check.symbolic.proving.obligations import ANY_NODE, Obligation, Refused, Subject, call
+from model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
+from model_check.symbolic.values.lists import holds_item
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import PathEnd, Undecided
+from model_check.symbolic.values.terms import all_of, not_
+from spec.language.errors import short_path
+
+T = TypeVar("T")
+Body = Callable[[int], None]
+"""One path of an obligation, for a number of nodes."""
+_NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
+
+
+@dataclass(frozen=True)
+class Limit:
+    """Something that a proof assumes, or leaves out."""
+
+    words: str
+    """For the verdict."""
+    note: str
+    """For the manual."""
+    parts: str = ""
+    """The parts of the interface that it excludes, with spaces between. `*` stands for any text."""
+
+
+OF_THE_ENGINE = (
+    Limit(
+        "arguments and the fields of messages have their declared types",
+        "The proof makes no call with a value of another type.",
+    ),
+    Limit(
+        "no handler of a logger uses a node or raises an error",
+        "A call of a logger counts as having no effect.",
+    ),
+)
+
+
+@dataclass(frozen=True)
+class Scope:
+    """The parts of an interface are named as `interface_of` names them."""
+
+    package: str
+    file: str
+    """Where it stands."""
+    covers: str
+    proved: Mapping[str, str]
+    """For each kind of obligation: the parts that it calls or has a claim for."""
+    assumptions: tuple[Limit, ...]
+    exclusions: tuple[Limit, ...]
+
+    def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> Subject:
+        """The proof. `bodies_of` gives the obligations of a kind, by their names."""
+        bodies: dict[str, Body] = {"interface": lambda _: self.check_interface()}
+        for kind in self.proved:
+            if not bodies_of(kind):
+                raise NameError(f"the scope names the obligation `{kind}`, but there is none")
+            bodies |= bodies_of(kind)
+        return Subject(
+            self.package.rpartition(".")[2],
+            self.package,
+            nodes,
+            [Obligation(n, ANY_NODE, partial(_prepared, b, nodes)) for n, b in bodies.items()],
+            covers=self.covers,
+            assumptions=tuple(limit.words for limit in self.assumptions),
+            leaves_out=tuple(limit.words for limit in self.exclusions),
+            joins=True,
+        )
+
+    @property
+    def names(self) -> list[str]:
+        """All parts that are proved or excluded."""
+        limits = (*self.assumptions, *self.exclusions)
+        return " ".join([*self.proved.values(), *[limit.parts for limit in limits]]).split()
+
+    def unknown_parts(self) -> dict[str, object]:
+        """The parts of the interface that are neither proved nor excluded, with their sources."""
+        named = self.names
+        patterns = [name for name in named if "*" in name]
+        return {
+            part: source
+            for part, source in interface_of(self.package)
+            if part not in named and not any(fnmatchcase(part, each) for each in patterns)
+        }
+
+    def check_interface(self) -> None:
+        """The obligation that there is no unknown part. Raises Undecided."""
+        if now.is_symbolic:
+            now.path.search.dependencies.add(EVERYTHING)
+        for part, source in self.unknown_parts().items():
+            reason = f"`{part}` is public, but neither proved nor excluded"
+            advice = f"name it in {short_path(self.file)}, with an obligation or as an exclusion"
+            raise Undecided(reason, advice, _place_of(source))
+
+    def demand_inside(self, is_inside: bool) -> None:
+        """Raises Undecided if a configuration may be neither covered nor excluded."""
+        if now.run.may_be(not_(is_inside)):
+            reason = "a Config may have values that are neither proved nor excluded"
+            raise Undecided(reason, f"refuse them, or add them to {short_path(self.file)}")
+
+
+def _prepared(body: Body, nodes: int) -> Callable[[], None]:
+    return partial(body, nodes)
+
+
+def any_accepted(cls: type[T], refusal: type[Exception], nodes: int) -> T:
+    """Any configuration that the constructor of its dataclass accepts.
+
+    An option of another type than these keeps its default, so the scope must exclude it.
+    """
+    ids = TupleOf(*[NUMBER] * nodes)
+    shapes: dict[object, Shape] = {
+        "int": NUMBER,
+        "bool": FLAG,
+        "float": SHARE,
+        "tuple[int, ...]": ids,
+    }
+    given = {
+        field.name: shapes.get(field.type, OneOf(field.default)).any(field.name)
+        for field in dataclasses.fields(cast("Any", cls))
+        if field.init
+    }
+    found = call(cls, *given.values(), may_raise=(refusal,))
+    if isinstance(found, Refused):
+        raise PathEnd
+    for name, value in given.items():
+        kept = getattr(found, name)
+        if type(value) is tuple:
+            is_kept = all_of(len(kept) == len(value), *[holds_item(kept, n) for n in value])
+            now.run.claim("A Config keeps the nodes that it was given.", is_kept)
+    return found
+
+
+def interface_of(package: str) -> Iterator[tuple[str, object]]:
+    """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
+
+    An argument without a default needs no name, because an obligation cannot leave it out.
+    """
+    module = importlib.import_module(package)
+    for name, value in vars(module).items():
+        if name.startswith("_"):
+            continue
+        if is_own(value):
+            yield from _with_keywords(name, value)
+        elif isinstance(value, type) and not issubclass(value, BaseException):
+            yield from _members_of(name, value)
+
+
+def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
+    bases = [base for base in reversed(cls.__mro__) if not is_python(base.__module__)]
+    members = {key: value for base in bases for key, value in vars(base).items()}
+    if is_own(members.get("__init__")):
+        yield from _with_keywords(name, members["__init__"])
+    for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
+        yield f"{name}.{field.name}", cls
+    for key, member in members.items():
+        value = getattr(member, "__func__", member)
+        is_public = is_own(value) if is_special(key) else not key.startswith("_")
+        if not is_public or key in _NO_CALLS:
+            continue
+        if isinstance(value, property):
+            yield f"{name}.{key}", value.fget
+            if value.fset or value.fdel:
+                yield f"{name}.{key}=", value.fset or value.fdel
+        elif callable(value):
+            yield from _with_keywords(f"{name}.{key}", value)
+
+
+def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple[str, object]]:
+    yield name, function
+    for each in inspect.signature(function, follow_wrapped=False).parameters.values():
+        if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
+            yield f"{name}({each.name})", function
+
+
+def _place_of(source: Any) -> str:
+    try:
+        return f"{short_path(inspect.getfile(source))}:{inspect.getsourcelines(source)[1]}"
+    except (OSError, TypeError):
+        return ""

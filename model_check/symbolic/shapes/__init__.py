@@ -1,0 +1,57 @@
+"""Arbitrary objects, from which a proof starts.
+
+- `kinds.py`: shapes, which say what a field may hold. `inference.py` finds those that no table has.
+- `objects.py` makes an object with such fields, and checks it after a call.
+- `constants.py`: what a constructor sets for good. `ids.py`: the ids of a cluster.
+"""
+
+from model_check.symbolic.shapes.kinds import (
+    BYTES,
+    CONSTANT,
+    FLAG,
+    GIVEN,
+    NUMBER,
+    SHARE,
+    Among,
+    AtLeast,
+    DictOf,
+    ListOf,
+    Misfit,
+    OneOf,
+    Optional,
+    Outbox,
+    Record,
+    SetOf,
+    Shape,
+    Table,
+    TupleOf,
+    UnknownField,
+    build,
+)
+from model_check.symbolic.shapes.objects import Objects, Shaped
+
+__all__ = [
+    "BYTES",
+    "CONSTANT",
+    "FLAG",
+    "GIVEN",
+    "NUMBER",
+    "SHARE",
+    "Among",
+    "AtLeast",
+    "DictOf",
+    "ListOf",
+    "Misfit",
+    "Objects",
+    "OneOf",
+    "Optional",
+    "Outbox",
+    "Record",
+    "SetOf",
+    "Shape",
+    "Shaped",
+    "Table",
+    "TupleOf",
+    "UnknownField",
+    "build",
+]

@@ -1,0 +1,106 @@
+"""What a constructor sets for good. It runs on symbolic ids and options, so no value is fixed."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Callable, Iterable
+from types import FunctionType, MethodType
+from typing import Any, TypeVar, cast
+
+from model_check.symbolic.code.admission import is_python
+from model_check.symbolic.code.attributes import Trusted
+from model_check.symbolic.paths.scripts import Script
+from model_check.symbolic.values import lists, tables
+from model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Signal
+from model_check.symbolic.values.terms import KINDS, all_of
+from model_check.symbolic.values.writes import fields_of
+
+T = TypeVar("T")
+_FORKS = object()
+
+
+def constant(name: str, make: Callable[[], T]) -> T:
+    """Objects that never change. Unless their making forks, all paths share them."""
+    if not now.is_symbolic:
+        return make()
+    path, made = now.path, now.path.search.constants
+    if name not in made:
+        made[name] = _FORKS if path.script.position else _without_fork(make)
+    return _frozen(make()) if made[name] is _FORKS else cast("T", made[name])
+
+
+def _without_fork(make: Callable[[], object]) -> object:
+    """It leaves no trace on the path, because later paths do not run it."""
+    path, trial = now.path, Script([], [])
+    sizes, before = path.sizes(), (path.script, path.search.joins, path.uses.copy())
+    path.script, path.search.joins = trial, False
+    try:
+        found = _frozen(make())
+    except Signal:
+        return _FORKS
+    finally:
+        path.script, path.search.joins, path.uses = before
+        learnt = path.cut_back(sizes)
+    return _FORKS if trial.later or learnt.facts or learnt.inputs or learnt.claims else found
+
+
+def _frozen(thing: T) -> T:
+    for part in held_by(thing):
+        now.run.writes.forget(part)
+        if isinstance(part, lists.Mutable):
+            part.is_constant, part.born = True, -1
+    return thing
+
+
+def held_by(*things: object) -> list[object]:
+    """These objects and containers, and all that they may hold."""
+    found: dict[int, object] = {}
+    waiting = list(things)
+    while waiting:
+        thing = waiting.pop()
+        if thing is not None and type(thing) not in KINDS and id(thing) not in found:
+            found[id(thing)] = thing
+            waiting += _parts_of(thing)
+    return list(found.values())
+
+
+def _parts_of(thing: Any) -> Iterable[object]:
+    kind = type(thing)
+    if kind is Choice:
+        return [option for _, option in cases_of(thing)]
+    if kind is FunctionType:
+        return _closed_in(thing)
+    if kind is MethodType:
+        return [thing.__self__]
+    if isinstance(thing, list | tuple):
+        return thing
+    if kind is dict:
+        return list(thing.values())
+    if isinstance(thing, Trusted | type | enum.Enum | lists.Items) or is_python(kind.__module__):
+        return ()
+    return fields_of(thing).values()
+
+
+def _closed_in(function: FunctionType) -> list[object]:
+    cells = [cell.cell_contents for cell in function.__closure__ or ()]
+    return [*cells, function.__defaults__, function.__kwdefaults__]
+
+
+def alike(a: Any, b: Any) -> bool:
+    """Whether two constants have the same classes and contents."""
+    if a is b:
+        return True
+    kind = type_of(a)
+    if kind is not type_of(b):
+        return False
+    if kind is dict:
+        return alike(tables.entries_of(a), tables.entries_of(b))
+    if issubclass(kind, list | tuple):
+        return not lists.is_open(a) and len(a) == len(b) and all_of(*map(alike, a, b))
+    if kind is FunctionType:
+        return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
+    if is_python(kind.__module__) or issubclass(kind, enum.Enum):
+        return same(a, b)
+    return alike(fields_of(resolve(a)), fields_of(resolve(b)))

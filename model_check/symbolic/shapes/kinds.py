@@ -1,0 +1,348 @@
+"""Shapes: which values a field may hold.
+
+A shape makes an arbitrary value before a call, and checks the field after it. So the states from
+which a proof starts include all states that its calls end in.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from abc import ABC, abstractmethod
+from collections import deque
+from collections.abc import Iterable, Mapping
+from typing import Any, TypeVar
+
+from model_check.behaviour.wording import listed
+from model_check.symbolic.values import lists, tables
+from model_check.symbolic.values.choices import cases_of, one_of, same, type_of
+from model_check.symbolic.values.lists import Items
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.shares import Share, share
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import (
+    INDEX,
+    Opaque,
+    all_of,
+    any_of,
+    flag,
+    implies,
+    number,
+)
+
+T = TypeVar("T")
+
+
+class Shape(ABC):
+    """A set of values."""
+
+    @abstractmethod
+    def any(self, name: str) -> Any:
+        """An arbitrary one of them. The name is that of the input in a counterexample."""
+
+    @abstractmethod
+    def has(self, value: Any) -> bool:
+        """Whether a value that is no choice is one of them."""
+
+    def fits(self, value: object) -> bool:
+        """Whether a value is one of them."""
+        if type(value) is Opaque:
+            return False
+        return all_of(*[implies(when, self.has(case)) for when, case in cases_of(value)])
+
+    def column(self, name: str) -> Any:
+        """An arbitrary function from positions to such values."""
+        raise Undecided(f"a list of {type(self).__name__} has no model")
+
+
+class Scalar(Shape):
+    """Any value of a class."""
+
+    def __init__(self, kind: type) -> None:
+        self._kind: Any = kind
+
+    def any(self, name: str) -> Any:
+        return now.run.new(name, self._kind)
+
+    def has(self, value: Any) -> bool:
+        return type_of(value) is self._kind
+
+    def column(self, name: str) -> Any:
+        space = name.partition("[")[0]
+        if self._kind is bool:
+            numbers = now.run.function(name, int, space)
+            return lambda position: numbers(position) != 0
+        return now.run.function(name, self._kind, space)
+
+
+NUMBER = Scalar(int)
+FLAG = Scalar(bool)
+BYTES = Scalar(bytes)
+
+
+class _AnyShare(Shape):
+    def any(self, name: str) -> float:
+        return share(name)
+
+    def has(self, value: Any) -> bool:
+        return type(value) is Share or (type(value) in (int, float) and 0 <= value < 1)
+
+
+SHARE = _AnyShare()
+"""Any number from 0 to below 1."""
+
+
+class AtLeast(Shape):
+    """Any integer from a number on, and perhaps up to another."""
+
+    def __init__(self, low: int, at_most: int | None = None) -> None:
+        self._low = low
+        self._high = at_most
+
+    def any(self, name: str) -> int:
+        return number(name, self._low, self._high)
+
+    def has(self, value: Any) -> bool:
+        if type_of(value) is not int:
+            return False
+        return all_of(value >= self._low, self._high is None or value <= self._high)
+
+
+class OneOf(Shape):
+    """One of a few values, such as the members of an enumeration."""
+
+    def __init__(self, *values: object) -> None:
+        self._values = values
+
+    def any(self, name: str) -> Any:
+        return one_of(name, *self._values)
+
+    def has(self, value: Any) -> bool:
+        kind = type_of(value)
+        return any_of(*[same(value, option) for option in self._values if type_of(option) is kind])
+
+
+class Among(OneOf):
+    """One of a few ids, as a single number. Its input is its place among them, from 1 on."""
+
+    def any(self, name: str) -> Any:
+        ids = lists.as_items(list(self._values))
+        return ids.read(number(name, 1, ids.size) - 1)
+
+
+class Optional(Shape):
+    """None, or a value of a shape."""
+
+    def __init__(self, shape: Shape) -> None:
+        self._shape = shape
+
+    def any(self, name: str) -> Any:
+        return one_of(f"has {name}", None, self._shape.any(name))
+
+    def has(self, value: Any) -> bool:
+        return value is None or self._shape.has(value)
+
+
+class TupleOf(Shape):
+    """A tuple with a shape for each position."""
+
+    def __init__(self, *shapes: Shape) -> None:
+        self._shapes = shapes
+
+    def any(self, name: str) -> tuple[Any, ...]:
+        return tuple(shape.any(f"{name}[{i}]") for i, shape in enumerate(self._shapes))
+
+    def has(self, value: Any) -> bool:
+        if type(value) is not tuple or len(value) != len(self._shapes):
+            return False
+        return all_of(*[shape.fits(part) for shape, part in zip(self._shapes, value, strict=True)])
+
+    def column(self, name: str) -> Any:
+        columns = [shape.column(f"{name}[{i}]") for i, shape in enumerate(self._shapes)]
+        return lambda position: tuple(column(position) for column in columns)
+
+
+class Record(Shape):
+    """An object that never changes, with a shape for each field."""
+
+    def __init__(self, cls: type, **fields: Shape) -> None:
+        self._cls = cls
+        self._fields = fields
+
+    def any(self, name: str, **given: object) -> Any:
+        """An arbitrary one, except for the given fields."""
+        chosen = {f: s.any(f"{name}.{f}") for f, s in self._fields.items() if f not in given}
+        return build(self._cls, **chosen, **given)
+
+    def has(self, value: Any) -> bool:
+        if type(value) is not self._cls:
+            return False
+        return all_of(*[shape.fits(getattr(value, f)) for f, shape in self._fields.items()])
+
+
+class ListOf(Shape):
+    """A list or a deque of any length. Its items are numbers, flags, bytes, or tuples of these."""
+
+    def __init__(self, item: Shape, kind: type = list) -> None:
+        self.item = item
+        self._kind = kind
+
+    def any(self, name: str) -> Any:
+        found = lists.list_of(Items(number(f"len({name})"), self.item.column(name)))
+        if self._kind is list:
+            return found
+        return lists.Deque(lists.content_of(found)) if now.is_symbolic else deque(found)
+
+    def has(self, value: Any) -> bool:
+        if type_of(value) is not self._kind or type(value) is lists.Outbox:
+            return False
+        content = lists.content_of(value)
+        items = content if isinstance(content, list) else [content.read(INDEX)]
+        return all(self.item.fits(item) is True for item in items) or lists.length(value) == 0
+
+
+class Outbox(Shape):
+    """A list to which the code only adds."""
+
+    def any(self, name: str) -> list[Any]:
+        return lists.outbox(name)
+
+    def has(self, value: Any) -> bool:
+        return type_of(value) is list
+
+
+class SetOf(Shape):
+    """A set of some of a few distinct values."""
+
+    def __init__(self, members: Iterable[object]) -> None:
+        self._members = tuple(members)
+
+    def any(self, name: str) -> set[Any]:
+        members = enumerate(self._members, 1)
+        return tables.set_of([(flag(f"{place} in {name}"), key) for place, key in members])
+
+    def has(self, value: Any) -> bool:
+        if type_of(value) is not set:
+            return False
+        found = tables.elements_of(value)
+        return all_of(*[implies(c, lists.holds_item(self._members, key)) for c, key in found])
+
+
+class DictOf(Shape):
+    """A dict with some of a few distinct keys."""
+
+    def __init__(self, keys: Iterable[object], value: Shape) -> None:
+        self._keys = tuple(keys)
+        self._value = value
+
+    def any(self, name: str) -> dict[Any, Any]:
+        entries = [
+            (key, (flag(f"{place} in {name}"), self._value.any(f"{name}[{place}]")))
+            for place, key in enumerate(self._keys, 1)
+        ]
+        return tables.dict_of(entries)
+
+    def has(self, value: Any) -> bool:
+        if type_of(value) is not dict:
+            return False
+        return tables.each_entry(
+            value, lambda k, v: all_of(lists.holds_item(self._keys, k), self._value.fits(v))
+        )
+
+
+class DictWith(Shape):
+    """A dict that always has the same plain keys, with a shape for each value."""
+
+    def __init__(self, values: Mapping[object, Shape]) -> None:
+        self._values = values
+
+    def any(self, name: str) -> dict[Any, Any]:
+        shapes = self._values.items()
+        return tables.dict_of([(k, (True, shape.any(f"{name}[{k}]"))) for k, shape in shapes])
+
+    def has(self, value: Any) -> bool:
+        entries = dict(tables.entries_of(value)) if type_of(value) is dict else {}
+        if entries.keys() != self._values.keys():
+            return False
+        return all_of(*[all_of(c, self._values[k].fits(v)) for k, (c, v) in entries.items()])
+
+
+class Guessed(Shape):
+    """The shape of a field that no table lists, and so no clause reads."""
+
+    def __init__(self, shape: Shape, field: str) -> None:
+        self._shape = shape
+        self._field = field
+
+    def any(self, name: str) -> Any:
+        if not now.is_symbolic:
+            return self._shape.any(name)
+        path, before = now.path, len(now.path.facts)
+        found = self._shape.any(name)
+        path.guessed[name] = self._field
+        path.bounds.update(list(path.facts)[before:])
+        return found
+
+    def has(self, value: Any) -> bool:
+        return self._shape.has(value)
+
+
+class Special(Shape):
+    """A field that has no arbitrary value of its own."""
+
+    def any(self, name: str) -> Any:
+        raise Undecided(f"the proof gives {name} no value", now.run.advice)
+
+    def has(self, value: Any) -> bool:
+        return True
+
+
+CONSTANT = Special()
+"""The constructor sets the field, and nothing in it ever changes."""
+GIVEN = Special()
+"""The obligation sets the field, and the invariant says what it holds."""
+Table = Mapping[str, Shape]
+"""The shape of each field of a class."""
+
+
+def build(cls: type[T], **fields: object) -> T:
+    """An object with these fields. No code of its class runs."""
+    made: Any = cls
+    if dataclasses.is_dataclass(cls):
+        names = [field.name for field in dataclasses.fields(cls)]
+    else:
+        names = list(getattr(cls, "_fields", None) or made.__slots__)
+    compare_names(cls, names, fields)
+    if issubclass(cls, tuple):
+        return tuple.__new__(cls, [fields[name] for name in names])
+    found = object.__new__(cls)
+    for name, value in fields.items():
+        object.__setattr__(found, name, value)
+    return found
+
+
+def compare_names(cls: type, present: Iterable[str], known: Iterable[str]) -> None:
+    """Raises UnknownField unless a class has exactly the known fields."""
+    if set(present) == set(known):
+        return
+    new, gone = sorted({*present} - {*known}), sorted({*known} - {*present})
+    if not new:
+        reason = f"{cls.__name__} has no field `{gone[0]}`, but the invariant needs it"
+        raise UnknownField(cls, "", reason)
+    reason = f"{cls.__name__} has the field `{new[0]}`, which the invariant does not know"
+    if gone:
+        lacked = listed(f"`{name}`" for name in gone)
+        reason += f". It lacks {lacked}: after a rename, use the new name in the whole proof"
+    raise UnknownField(cls, new[0], reason)
+
+
+class Misfit(Undecided):
+    """A field is not as its table says."""
+
+    def __init__(self, cls: type, field: str, reason: str) -> None:
+        super().__init__(reason, now.run.advice)
+        self.cls = cls
+        self.field = field
+
+
+class UnknownField(Misfit):
+    """The fields of a class are not those of its table."""

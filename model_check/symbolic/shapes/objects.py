@@ -1,0 +1,145 @@
+"""Objects with any values of their shapes, and the check that a call leaves such objects."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple, TypeVar
+
+from model_check.symbolic.paths.replay import Replay
+from model_check.symbolic.shapes.constants import alike, held_by
+from model_check.symbolic.shapes.inference import completed, listed_in
+from model_check.symbolic.shapes.kinds import (
+    CONSTANT,
+    Misfit,
+    Table,
+    UnknownField,
+    compare_names,
+)
+from model_check.symbolic.values.lists import Mutable
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import Term, not_
+from model_check.symbolic.values.writes import fields_of
+
+T = TypeVar("T")
+_PLAIN_CONTAINERS = (list, dict, set, deque)
+
+
+class Shaped(NamedTuple):
+    """An object, the shapes of its fields, and an object that has the right constants."""
+
+    thing: object
+    table: Table
+    template: object
+
+
+@dataclass(frozen=True)
+class _Made:
+    thing: object
+    table: Table
+    values: dict[str, object]
+
+
+class Objects:
+    """The objects of one run whose fields have shapes. The ids are those of the cluster."""
+
+    def __init__(self, ids: Sequence[int] = ()) -> None:
+        self._ids = ids
+        self._made: dict[int, _Made] = {}
+
+    def any(self, template: T, table: Table, prefix: str = "", **given: object) -> T:
+        """A copy of an object, with its constants, and with any values in the other fields."""
+        constants, table = fields_of(template), completed(table, template, self._ids)
+        compare_names(type(template), constants, [*table, *given])
+        _check_template(template, table)
+        made = object.__new__(type(template))
+        free = [name for name, shape in table.items() if shape is not CONSTANT]
+        values = {name: table[name].any(prefix + name) for name in free if name not in given}
+        values |= given
+        for name, value in (constants | values).items():
+            object.__setattr__(made, name, value)
+        if isinstance(now.run, Replay):
+            now.run.starts_anew &= all(value == constants[name] for name, value in values.items())
+        else:
+            now.run.writes.allow(made, set(free))
+        self._made[id(made)] = _Made(made, table, values)
+        return made
+
+    def spell(self, thing: object, words: str) -> None:
+        """Say how a clause reads an object that `any` has made."""
+        for name, value in self._made[id(thing)].values.items():
+            if isinstance(value, Term):
+                now.path.spellings[value.key] = f"{words}.{name}"
+
+    def table_of(self, shaped: Shaped) -> Table:
+        """The shapes of all fields, also of those that its table does not list."""
+        made = self._made.get(id(shaped.thing)) or self._made.get(id(shaped.template))
+        return made.table if made else completed(shaped.table, shaped.template, self._ids)
+
+    def check(self, *objects: Shaped) -> None:
+        """Check that each field has its shape, and that no two fields share a container.
+
+        A shape is no rule of the protocol. So a misfit refutes nothing; it raises Undecided.
+        """
+        owners = {id(each.thing): f"a {type(each.thing).__name__}" for each in objects}
+        constants = []
+        for each in objects:
+            thing, table = each.thing, self.table_of(each)
+            made = self._made.get(id(thing))
+            compare_names(type(thing), fields_of(thing), table)
+            for name, shape in table.items():
+                value = getattr(thing, name)
+                if shape is not CONSTANT:
+                    _check_owner(value, f"{type(thing).__name__}.{name}", owners)
+                    if made is None or _differs(value, made.values[name]):
+                        _demand(thing, name, shape.fits(value))
+                elif made is None:
+                    constants.append((each, name))
+        for each, name in constants:
+            value = getattr(each.thing, name)
+            for part in held_by(value):
+                if id(part) in owners:  # later calls would see that of the template
+                    reason = f"the constant `{name}` holds {owners[id(part)]}, which may change"
+                    raise Misfit(type(each.thing), name, reason)
+            _demand(each.thing, name, alike(value, getattr(each.template, name)))
+
+
+def check_listed(thing: object, table: Table) -> None:
+    """For an object of a real run: check the fields that a table lists. Raises Undecided."""
+    for name, shape in listed_in(table, thing).items():
+        _demand(thing, name, shape.fits(getattr(thing, name)))
+
+
+def _differs(value: object, first: object) -> bool:
+    if value is not first:
+        return True
+    return value.has_changed if isinstance(value, Mutable) else type(value) in _PLAIN_CONTAINERS
+
+
+def _demand(thing: object, name: str, fits: bool) -> None:
+    # The last test forks: the values that fit may still break a claim.
+    if fits is not True and now.run.may_be(not_(fits)) and not fits:
+        label = f"{type(thing).__name__}.{name}"
+        raise Misfit(type(thing), name, f"{label} may hold a value outside its shape")
+
+
+def _check_template(template: object, table: Table) -> None:
+    """If a field has got another form, its old shape would give counterexamples to right code."""
+    if now.is_symbolic and not now.path.is_first:
+        return
+    for name, shape in table.items():
+        if shape.fits(getattr(template, name)) is False:
+            reason = f"{type(template).__name__}.{name} begins with a value outside its shape"
+            raise UnknownField(type(template), name, reason)
+
+
+def _check_owner(value: object, label: str, owners: dict[int, str]) -> None:
+    if not isinstance(value, (Mutable, *_PLAIN_CONTAINERS)):
+        return
+    if id(value) in owners:
+        raise Undecided(f"{owners[id(value)]} and {label} are the same object", "copy it")
+    owners[id(value)] = label
+    if now.is_symbolic and (not isinstance(value, Mutable) or value.is_constant):
+        raise Undecided(f"{label} holds a container that belongs to others", "copy it")

@@ -1,0 +1,59 @@
+"""A number from 0 to below 1, such as the drift of a clock. The code may only compare it."""
+
+from __future__ import annotations
+
+import math
+import numbers
+import operator
+import struct
+from collections.abc import Callable
+from typing import cast
+
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import Symbolic, number
+
+
+def rank_of(value: float) -> int:
+    """How many floats lie from 0 up to a value. Their bits have the same order as they do."""
+    return int.from_bytes(struct.pack(">d", abs(value)))
+
+
+def with_rank(rank: int) -> float:
+    """The share with a rank."""
+    highest = rank_of(math.nextafter(1, 0))
+    return float(struct.unpack(">d", min(rank, highest).to_bytes(8))[0])
+
+
+def _comparison(compare: Callable[[float, float], bool]) -> Callable[[object, object], bool]:
+    def method(self: object, other: object) -> bool:
+        if type(other) is not int and type(other) is not float:
+            raise Undecided("a symbolic float can be compared only with a plain number")
+        if not 0 <= other < 1:
+            return compare(0, other)
+        return compare(cast("Share", self).rank, rank_of(other))
+
+    return method
+
+
+class Share(Symbolic):
+    """It is known only by its rank. It may be a float, or the integer 0."""
+
+    __slots__ = ("rank",)
+    stands_for = numbers.Real
+    __eq__, __ne__ = _comparison(operator.eq), _comparison(operator.ne)
+    __lt__, __le__ = _comparison(operator.lt), _comparison(operator.le)
+    __gt__, __ge__ = _comparison(operator.gt), _comparison(operator.ge)
+    __hash__ = Symbolic.__hash__
+
+    def __init__(self, rank: int) -> None:
+        self.rank = rank
+
+    def __bool__(self) -> bool:
+        return bool(self.rank)
+
+
+def share(name: str) -> float:
+    """An arbitrary one."""
+    rank = number(f"rank of {name}")
+    return cast("float", Share(rank)) if now.is_symbolic else with_rank(rank)

@@ -1,0 +1,132 @@
+"""The scope is closed, the manual states it, and real clusters lie inside it."""
+
+from __future__ import annotations
+
+import asyncio
+import dataclasses
+import multiprocessing
+import os
+import socket
+from contextlib import ExitStack
+from fnmatch import fnmatchcase
+
+import pytest
+
+import impl.raft
+from conformance.proof_page import PAGE, PAXOS, RAFT, renewed
+from conformance.raft.proof.scope import is_covered, is_excluded
+from impl.raft import Config, Raft, Ready
+from ionian import Replica
+from ionian.cli.main import run
+from model_check.symbolic.proving.scope import interface_of
+from tests.conformance.proof.editing import Edit, edited, prove_calls
+
+
+def test_the_manual_has_the_scopes():
+    page = PAGE.read_text()
+    assert renewed(page) == page, "run `python -m conformance.proof_page`"
+
+
+@pytest.mark.parametrize("scope", [RAFT, PAXOS], ids=["raft", "paxos"])
+def test_a_scope_names_exactly_the_interface(scope):
+    assert scope.unknown_parts() == {}
+    parts = [part for part, _ in interface_of(scope.package)]
+    assert [name for name in scope.names if not any(fnmatchcase(p, name) for p in parts)] == []
+
+
+def _new(self, force=False):
+    pass
+
+
+_LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Ready,))
+
+
+@pytest.mark.parametrize(
+    ("owner", "name", "value", "part"),
+    [
+        (Raft, "step_down", _new, "Raft.step_down"),
+        (Raft, "tick", _new, "Raft.tick(force)"),
+        (Raft, "members", property(_new, _new), "Raft.members="),
+        (Ready, "__bool__", _new, "Ready.__bool__"),
+        (impl.raft, "reset", _new, "reset"),
+        (impl.raft, "Ready", _LARGER, "Ready.discard"),
+    ],
+)
+def test_a_new_part_of_the_interface_is_unknown(owner, name, value, part, monkeypatch):
+    monkeypatch.setattr(owner, name, value, raising=False)
+    assert part in RAFT.unknown_parts()
+
+
+def test_an_unknown_part_leaves_the_proof_open():
+    with edited(Edit("paxos.proposer", "def tick(self)", "def tick(self, *more)")):
+        (doubt,) = prove_calls("paxos", "interface").doubts
+    assert doubt.reason == "`Proposer.tick(more)` is public, but neither proved nor excluded"
+    assert "conformance/paxos/proof/scope.py" in doubt.advice
+
+
+@pytest.mark.slow
+def test_a_new_value_of_an_option_leaves_the_proof_open():
+    with edited(Edit("raft.config", "getattr(self, name) < 1", "getattr(self, name) < 0")):
+        (doubt,) = prove_calls("raft", "config").doubts
+    assert doubt.reason == "a Config may have values that are neither proved nor excluded"
+
+
+@pytest.mark.parametrize("options", [{"lease_ticks": 5}, {"id": 2, "dynamic_members": True}])
+def test_a_config_outside_is_excluded(options):
+    config = Config(**{"id": 1, "voters": (1,)} | options)
+    assert (is_covered(config), is_excluded(config)) == (False, True)
+
+
+class Nothing:
+    def apply(self, command):
+        pass
+
+    def snapshot(self):
+        return 0
+
+    def restore(self, state):
+        pass
+
+
+def _replica(folder, client, *peers):
+    asyncio.run(Replica(Nothing(), folder=folder, members=dict(enumerate(peers, 1))).start())
+
+
+def _serve(folder, client, *peers):
+    cluster = ",".join(f"m{n}=http://{peer}" for n, peer in enumerate(peers))
+    urls = f"--listen-client-urls http://{client} --listen-peer-urls http://{peers[0]}"
+    run(f"serve --name m0 --data-dir {folder} --initial-cluster {cluster} {urls}".split())
+
+
+def _report_the_node(start, folder, addresses, pipe):
+    """In a process of its own, which ends before it has a node."""
+
+    def report(self, config, storage, random, tracer=None, clock=None):
+        pipe.send((config, tracer is None and clock is None))
+        os._exit(0)
+
+    Raft.__init__ = report
+    start(folder, *addresses)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", [_replica, _serve])
+def test_the_nodes_that_users_run_are_covered(start, tmp_path):
+    spawn = multiprocessing.get_context("spawn")
+    ours, theirs = spawn.Pipe(duplex=False)
+    with ExitStack() as stack:
+        ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(4)]
+        addresses = [f"127.0.0.1:{port.getsockname()[1]}" for port in ports]
+        for own in ports[:2]:
+            own.close()
+        arguments = start, tmp_path / "data", addresses, theirs
+        process = spawn.Process(target=_report_the_node, args=arguments)
+        process.start()
+        stack.callback(process.join)
+        stack.callback(process.kill)
+        theirs.close()
+        assert ours.poll(120)
+        config, has_no_tracer_or_clock = ours.recv()
+    assert len(config.voters) == 3
+    assert is_covered(config)
+    assert has_no_tracer_or_clock
