@@ -10,7 +10,14 @@ from typing import Final, NoReturn
 
 from model_check.symbolic.paths.replay import Inputs
 from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import ANY_NODE, Obligation, Settings, Subject
+from model_check.symbolic.proving.obligations import (
+    ANY_NODE,
+    ANY_SIZE,
+    SIZES,
+    Obligation,
+    Settings,
+    Subject,
+)
 from model_check.symbolic.proving.prover import unfit
 from model_check.symbolic.proving.replays import replay
 from model_check.symbolic.proving.results import CodeProof
@@ -20,16 +27,14 @@ from spec.language import IonianError
 
 PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder `proof` of the package with its name."""
-DEFAULT_NODES: Final = 3
-SIZES: Final = range(1, 6)
-"""The numbers of nodes for which there is a proof. Its paths multiply with each node."""
+DEFAULT_NODES: Final = ANY_SIZE
 
 
 def subject_of(name: str, nodes: int) -> Subject:
-    """The proof of an implementation in a cluster of this size. Raises IonianError."""
+    """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError."""
     if name not in PROVABLE:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
-    if type(nodes) is not int or nodes not in SIZES:
+    if type(nodes) is not int or nodes not in (ANY_SIZE, *SIZES):
         raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
     import_module(f"impl.{name}")  # an error in the code is not one of the proof
     try:
@@ -98,7 +103,7 @@ def reproduction(proof: CodeProof) -> str:
     outcome, subject = proof.refuted, proof.subject
     assert outcome is not None, "the proof is refuted"
     assert outcome.counterexample is not None, "so is this obligation"
-    call = f"{subject.name!r}, {subject.nodes}, {outcome.node}, {outcome.name!r}"
+    call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {outcome.name!r}"
     lines = ["from conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
     for name, value in outcome.counterexample.inputs.items():
         item = f" {name!r}: {value!r},"

@@ -8,13 +8,13 @@ from pathlib import Path
 
 import click
 
-from conformance.code_proofs import DEFAULT_NODES, PROVABLE, SIZES, prove_code
+from conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
 from ionian.cli.files import json_option, write_json
 from ionian.report.check import console
 from ionian.report.code_proof import CodeProofResult, bars, count_of, print_code_proof
 from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.symbolic.proving.obligations import Settings
+from model_check.symbolic.proving.obligations import SIZES, Settings
 
 _USUAL_JOBS = 3
 """By default there are no more, because each takes about 300 MB."""
@@ -37,10 +37,8 @@ class _Name(click.Choice[str]):
 @click.option(
     "--nodes",
     type=click.IntRange(SIZES[0], SIZES[-1]),
-    default=DEFAULT_NODES,
-    show_default=True,
     metavar="N",
-    help="Size of the cluster. Each of its nodes is proved.",
+    help="Prove only clusters of this size (default: any size).",
 )
 @click.option(
     "--jobs",
@@ -70,7 +68,7 @@ class _Name(click.Choice[str]):
 def prove_impl(
     *,
     name: str,
-    nodes: int,
+    nodes: int | None,
     jobs: int | None,
     fresh: bool,
     timeout: float,
@@ -93,7 +91,7 @@ def prove_impl(
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
-        proof = prove_code(name, nodes, settings, progress)
+        proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress)
     write_json(json_file, CodeProofResult(proof).to_json())
     print_code_proof(console(), proof, full=full)
     return EXIT_STATUS[proof.verdict]

@@ -165,7 +165,12 @@ def assert_progress(
 
 
 def prove_impl(
-    name: str, *, nodes: int = 3, timeout: float = 60.0, seed: int = 0, fresh: bool = False
+    name: str,
+    *,
+    nodes: int | None = None,
+    timeout: float = 60.0,
+    seed: int = 0,
+    fresh: bool = False,
 ) -> CodeProofResult:
     """Prove the code of `impl/raft` or `impl/paxos`, as `ionian prove impl` does.
 
@@ -174,7 +179,7 @@ def prove_impl(
 
     Args:
         name: `raft` or `paxos`.
-        nodes: The size of the cluster, from 1 to 5.
+        nodes: The size of the cluster, from 1 to 5. None proves any size.
         timeout: Seconds for one query to the solver.
         seed: Chooses the paths that CPython replays.
         fresh: Repeat all obligations, also those that no change has reached since their proof.
@@ -182,12 +187,15 @@ def prove_impl(
     Raises:
         IonianError: An argument is wrong.
     """
-    from conformance.code_proofs import prove_code  # noqa: PLC0415  # imports Z3
+    from conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
     from ionian.report.code_proof import CodeProofResult  # noqa: PLC0415  # likewise
     from model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
 
     _check_limits(timeout, seed)
-    proof = prove_code(name, nodes, Settings(timeout=timeout, seed=seed, fresh=fresh))
+    if nodes == 0:
+        raise IonianError("a cluster has at least 1 node; write nodes=None for any size")
+    size = DEFAULT_NODES if nodes is None else nodes
+    proof = prove_code(name, size, Settings(timeout=timeout, seed=seed, fresh=fresh))
     if proof.stopped:
         raise KeyboardInterrupt
     return CodeProofResult(proof)

@@ -15,7 +15,7 @@ from rich.text import Text
 from conformance.against.behaviour import Example
 from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap
-from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, PROOF_NODES, Refactor
+from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
 from conformance.campaign import Campaign
 from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
@@ -290,8 +290,7 @@ class _Report:
         if refactor.verdict == "diverges":
             return f"{context.command} --seed {self._campaign.seed} --full (this run as Python)"
         if refactor.proof.status in (Status.REFUTED, Status.OPEN):
-            nodes = refactor.proof.nodes
-            option = "" if nodes == PROOF_NODES else f" --nodes {nodes}"
+            option = f" --nodes {refactor.proof.nodes}"
             return f"ionian prove impl {self._campaign.subject.name}{option} (shows the details)"
         if self._room < _MOST_EVENTS or refactor.behaviour.examples:
             return "add --full to see all, and each run as Python"

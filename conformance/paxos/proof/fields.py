@@ -53,7 +53,7 @@ class Fields:
     """The shapes that depend on the ids of the nodes."""
 
     def __init__(self, proposers: Sequence[int], acceptors: Sequence[int]) -> None:
-        proposer = Among(*proposers)
+        proposer = Among(proposers)
         self.ballot = Record(Ballot, round=AtLeast(1), proposer=proposer)
         self.vote = Optional(Record(Proposal, ballot=self.ballot, value=BYTES))
         self.acceptor = _machine(
@@ -62,7 +62,7 @@ class Fields:
         promise = Record(
             Promise,
             ballot=self.ballot,
-            sender=Among(*acceptors),
+            sender=Among(acceptors),
             receiver=proposer,
             highest_vote=self.vote,
         )

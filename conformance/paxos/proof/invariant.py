@@ -23,6 +23,7 @@ from impl.paxos import (
 )
 from model_check.symbolic.proving.obligations import Invariant
 from model_check.symbolic.values.choices import cases_of, if_present, is_none, mapped, same
+from model_check.symbolic.values.crowds import size_of
 from model_check.symbolic.values.run import Fact
 from model_check.symbolic.values.tables import elements_of, entries_of
 from model_check.symbolic.values.terms import all_of, any_of, implies, not_
@@ -135,8 +136,8 @@ def promises_are_for_the_ballot(w: World[Proposer]) -> Facts:
 @PROPOSER.clause()
 def phase_1_ends_at_a_quorum(w: World[Proposer]) -> bool:
     """In phase 1, the proposer has the promises of no quorum yet."""
-    count = sum(present for _, (present, _) in entries_of(w.machine._promises))
-    return implies(is_in(w, Phase.PREPARING), 2 * count <= len(w.config.acceptors))
+    count = size_of(w.machine._promises)
+    return implies(is_in(w, Phase.PREPARING), 2 * count <= size_of(w.config.acceptors))
 
 
 @PROPOSER.clause()

@@ -8,7 +8,7 @@ from typing import Any
 from conformance.paxos.mapping import translate
 from conformance.paxos.proof.fields import Fields
 from conformance.paxos.proof.invariant import ACCEPTOR, LEARNER, PROPOSER
-from conformance.paxos.proof.world import World, new_state
+from conformance.paxos.proof.world import SymbolicTranslation, World, new_state
 from impl.host import events
 from impl.host.paxos_host import PaxosHost
 from impl.paxos import Message, Prepare, Promise
@@ -28,7 +28,7 @@ def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int)
         config, others = hosts[me].config, [n for n in hosts if n != me]
         spec = new_state(config.acceptors, [me, *others])
         shapes = Fields(config.proposers, config.acceptors)
-        w = World(node.acceptor, spec, config)
+        w = World(node.acceptor, spec, config, SymbolicTranslation(config.proposers))
         for name in ("prepares", "promises", "accepts", "accepteds"):
             spec.write(name, (), Members([]))
         translated = {translate(m, w.names) for m in _made(hosts[me], history)}
@@ -40,8 +40,8 @@ def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int)
         check_listed(node.proposer, shapes.proposer)
         check_listed(node.learner, shapes.learner)
         ACCEPTOR.claim(w)
-        PROPOSER.claim(World(node.proposer, spec, config, node.proposer._value))
-        LEARNER.claim(World(node.learner, spec, config))
+        PROPOSER.claim(World(node.proposer, spec, config, w.names, node.proposer._value))
+        LEARNER.claim(World(node.learner, spec, config, w.names))
 
     return complaint_of(claim)
 

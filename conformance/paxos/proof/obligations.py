@@ -6,8 +6,10 @@ before that. So a crash loses only steps that no other node has seen.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 from conformance.paxos.mapping import translate
 from conformance.paxos.proof import fields
@@ -35,16 +37,19 @@ from model_check.symbolic.proving.obligations import (
 )
 from model_check.symbolic.proving.scope import Body, any_accepted
 from model_check.symbolic.shapes import BYTES
-from model_check.symbolic.spec.values import nodes
+from model_check.symbolic.spec.values import Quorum
 from model_check.symbolic.values.choices import (
+    if_present,
     mapped,
     same,
 )
+from model_check.symbolic.values.clusters import Cluster
+from model_check.symbolic.values.crowds import size_of
 from model_check.symbolic.values.lists import holds_item
-from model_check.symbolic.values.run import now
+from model_check.symbolic.values.run import Fact, now
 from model_check.symbolic.values.signals import Claim, Undecided
 from model_check.symbolic.values.tables import each_entry, entries_of, open_dict_of
-from model_check.symbolic.values.terms import all_of, any_of, flag, not_
+from model_check.symbolic.values.terms import all_of, any_of, flag, greatest, implies, ite, not_
 
 Event = type[Message] | str
 """A kind of message, or the name of a call."""
@@ -64,12 +69,19 @@ def _acceptor(event: Event, count: int) -> None:
     m = scene.any_message(event) if isinstance(event, type) else None
     ACCEPTOR.assume(w)
     scene.show("state")
+
+    def take_steps() -> None:
+        nonlocal before
+        votes = any(isinstance(sent, Accepted) for sent in scene.sent())
+        if m is not None and (votes or not same(before, w.machine.state)):
+            _, in_spec = translate(m, w.names) or ("", None)
+            w.spec.take("phase_2b" if event is Accept else "phase_1b", w.me, in_spec)
+            before = w.machine.state
+
+    scene.take_steps = take_steps
     _happen(scene, "acceptor", m or str(event))
     scene.check_shapes()
-    votes = any(isinstance(sent, Accepted) for sent in scene.sent())
-    if m is not None and (votes or not same(before, w.machine.state)):
-        _, in_spec = translate(m, w.names) or ("", None)
-        w.spec.take("phase_2b" if event is Accept else "phase_1b", w.me, in_spec)
+    take_steps()
     scene.judge_output()
     ACCEPTOR.claim(w)
 
@@ -95,6 +107,16 @@ def _proposer(event: Event, count: int) -> None:
     scene.show("state")
     chosen, was_accepting = p.chosen, is_in(w, Phase.ACCEPTING)
     has_a_client = not_(is_in(w, Phase.IDLE))
+
+    def take_steps() -> None:
+        nonlocal was_accepting
+        w.spec.take("phase_1a", w.names.ballot(own_ballot(w)), when=not_(is_in(w, Phase.IDLE)))
+        if all_of(is_in(w, Phase.ACCEPTING), not_(was_accepting)):
+            now.run.claim(_WAITS_FOR_A_CLIENT, has_a_client)
+            _phase_2a(w)
+            was_accepting = True
+
+    scene.take_steps = take_steps
     if event == "propose":
         value = BYTES.any("value")
         if scene.change(p.propose, value, may_raise=(UsageError,)):
@@ -105,9 +127,7 @@ def _proposer(event: Event, count: int) -> None:
         _happen(scene, "proposer", m or str(event))
     scene.check_shapes()
     now.run.claim(_WAITS_FOR_A_CLIENT, any_of(has_a_client, is_in(w, Phase.IDLE)))
-    w.spec.take("phase_1a", w.names.ballot(own_ballot(w)), when=not_(is_in(w, Phase.IDLE)))
-    if all_of(is_in(w, Phase.ACCEPTING), not_(was_accepting)):
-        _phase_2a(w)
+    take_steps()
     scene.judge_output()
     scene.judge_chosen(chosen)
     PROPOSER.claim(w)
@@ -116,7 +136,10 @@ def _proposer(event: Event, count: int) -> None:
 def _phase_2a(w: World[Proposer]) -> None:
     """A reported value was proposed before. So by induction, each proposed value is a client's."""
     value, promises = w.machine._proposed, entries_of(w.machine._promises)
-    quorum = nodes((a, present) for a, (present, _) in promises)
+    ids, known = w.spec.universe.ids, [(present, a) for a, (present, _) in promises]
+    quorum = Quorum.of(ids, known, size_of(w.machine._promises))
+    if isinstance(ids, Cluster):
+        _bound_the_unseen_votes(w, ids, quorum)
     w.spec.take("phase_2a", w.names.ballot(own_ballot(w)), value, quorum)
     reported = [
         all_of(when, same(mapped(m.highest_vote, lambda vote: vote.value), value))
@@ -124,6 +147,25 @@ def _phase_2a(w: World[Proposer]) -> None:
     ]
     is_valid = any_of(value == w.clients_value, *reported)
     now.run.claim("A proposer proposes its client's value, or a reported one.", is_valid)
+
+
+def _bound_the_unseen_votes(w: World[Proposer], ids: Cluster, quorum: Quorum) -> None:
+    """The sender or the spare node has the highest vote. What holds for the last holds for all."""
+    own, last, highest = w.names.ballot(own_ballot(w)), ids[-1], -1
+    for acceptor, (present, held) in entries_of(w.machine._promises):
+        voted = w.names.number_or(mapped(held.highest_vote, lambda vote: vote.ballot), -1)
+        highest = ite(all_of(present, acceptor != last), greatest(highest, voted), highest)
+
+    def are_lower(counts: Callable[[int], bool]) -> Fact:
+        def is_lower(m: Any) -> bool:
+            is_below = if_present(m.highest_vote, lambda vote: vote.ballot <= highest)
+            return implies(all_of(m.ballot == own, counts(m.acceptor)), is_below)
+
+        return w.spec.each("promises", is_lower)
+
+    of_the_last = are_lower(lambda a: all_of(a == last, quorum.has(last)))
+    now.run.claim("A proposer looks for the highest vote among all its promises.", of_the_last)
+    now.run.assume(are_lower(quorum.hides))
 
 
 def _first_start(count: int) -> None:

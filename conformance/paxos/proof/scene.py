@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 from conformance.paxos.proof import fields
 from conformance.paxos.proof.scope import OPTIONS
-from conformance.paxos.proof.world import World, new_state
+from conformance.paxos.proof.world import IDS, SymbolicTranslation, World, new_state
 from impl.paxos import (
     Accept,
     Acceptor,
@@ -28,6 +28,7 @@ from impl.paxos import (
 )
 from impl.paxos.checks import LIMIT
 from model_check.symbolic.code import hooks
+from model_check.symbolic.code.loops import Frame
 from model_check.symbolic.proving.obligations import (
     Random,
     Refused,
@@ -36,7 +37,7 @@ from model_check.symbolic.proving.obligations import (
 )
 from model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
 from model_check.symbolic.shapes.constants import constant
-from model_check.symbolic.shapes.ids import any_ids, any_stranger, one_and_the_others
+from model_check.symbolic.shapes.ids import any_ids, any_sender, any_stranger, one_and_the_others
 from model_check.symbolic.values.choices import (
     cases_of,
     choice,
@@ -47,10 +48,12 @@ from model_check.symbolic.values.choices import (
     resolve,
     same,
 )
-from model_check.symbolic.values.lists import added_to, as_items, is_empty, length
+from model_check.symbolic.values.clusters import Cluster, any_member
+from model_check.symbolic.values.crowds import all_members
+from model_check.symbolic.values.lists import added_to, is_empty, length
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Claim, PathEnd
-from model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
+from model_check.symbolic.values.terms import all_of, flag, ids_are_below, implies, not_
 from spec.language import Scope
 from spec.paxos import Paxos
 
@@ -85,14 +88,23 @@ class _Template:
         return cls(machine, config, others)
 
 
-class Scene:
+def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
+    at_least = 0 if role is Learner and not is_own else 1
+    found = any_ids(role.__name__.lower(), count, lowest=0, at_least=at_least)
+    if isinstance(found, Cluster):
+        found.has_a_spare = True  # a machine takes no message from its own role
+        now.run.define(ids_are_below(IDS))
+    return found
+
+
+class Scene(Frame):
     """An arbitrary state machine, and a message for it."""
 
     def __init__(self, role: type, count: int) -> None:
-        ids = {each: any_ids(each.__name__.lower(), count, lowest=0) for each in _ROLES}
+        self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
         mine = one_and_the_others(ids[role])
         options = {name: shape.any(f"config.{name}") for name, shape in OPTIONS.items()}
-        make = partial(_Template.of, role, mine[0], *ids.values(), **options)
+        make = partial(_Template.of, role, mine[0], *map(all_members, ids.values()), **options)
         self._template = constant(role.__name__, make)
         self.config = self._template.config
         self.fields = fields.Fields(ids[Proposer], ids[Acceptor])
@@ -100,7 +112,10 @@ class Scene:
         self._senders = ids[Proposer if role is Acceptor else Acceptor]
         self._objects = Objects(self._senders)
         spec = new_state(ids[Acceptor], mine if role is Acceptor else ids[Acceptor])
-        self.w: World[Any] = World(None, spec, self.config)
+        names = SymbolicTranslation(ids[Proposer] if count else None)
+        self.w: World[Any] = World(None, spec, self.config, names)
+        self.take_steps: Callable[[], None] = lambda: None
+        """Takes the spec's steps that lead to the machine's present state."""
 
     def any_machine(self, **given: Any) -> Any:
         """Give the world its machine."""
@@ -108,18 +123,21 @@ class Scene:
             self._template.machine, self._table, **given
         )
         self._objects.spell(self._first, "w.machine")
-        self.box = getattr(self._first, "_outbox", [])
+        self.box: Any = getattr(self._first, "_outbox", [])
+        if now.is_symbolic:
+            now.path.frame = self
         return self._first
 
     def any_message(self, kind: type[Message], ballot: Any = None, is_sent: bool = True) -> Message:
         """Any message of a kind that a node has sent. Its numbers are below 2^63."""
         shapes, w, is_request = self.fields, self.w, kind in (Prepare, Accept)
-        senders = self.config.proposers if is_request else self.config.acceptors
-        place = number("m.sender", 0, len(senders))
-        self._is_from_a_member = bool(place < len(senders))
-        if self._is_from_a_member:
-            sender = as_items(list(senders)).read(place)
+        senders = self._ids[Proposer if is_request else Acceptor]
+        if senders is self._senders:
+            sender = any_sender(senders, senders, "m.sender")
         else:
+            sender = None if flag("is a stranger") else any_member(senders, "m.sender")
+        self._is_from_a_member = sender is not None
+        if sender is None:
             sender = any_stranger(senders)
             now.run.assume(all_of(sender >= 0, sender < LIMIT))
         given = {"proposer": sender} if is_request else {}
@@ -227,6 +245,19 @@ class Scene:
         now.run.observe(self.w.machine)
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
 
+    def check(self) -> None:
+        """Between the rounds of a loop, the spec has all messages so far."""
+        self._objects.check(Shaped(self.w.machine, self._table, self._first))
+        self.take_steps()
+        self.judge_output()
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """A round may send, and change the fields that no table lists."""
+        free = self._objects.forget(Shaped(self.w.machine, self._table, self._first), "")
+        if hasattr(self._first, "_outbox"):
+            self.box.forget("_outbox")
+        return lambda thing, name: thing is self.box or (id(thing), name) in free
+
     def judge_output(self) -> None:
         """Claim that the spec has sent each new message."""
         w = self.w
@@ -251,8 +282,10 @@ class Scene:
         w, chosen = self.w, self.w.machine.chosen
         for when, found in cases_of(chosen) if chosen is not before else ():
             if found is not None:
-                is_chosen = w.spec.holds("chosen_in", w.names.ballot(found.ballot), found.value)
-                is_right = implies(when, any_of(same(found, before), is_chosen))
+                is_new = all_of(when, not_(same(found, before)))
+                with w.spec.with_quorum(when=is_new):
+                    is_chosen = w.spec.holds("chosen_in", w.names.ballot(found.ballot), found.value)
+                is_right = implies(is_new, is_chosen)
                 now.run.claim("A quorum has voted for the chosen value in one ballot.", is_right)
 
 

@@ -36,7 +36,7 @@ SCOPE = Scope(
             "`PaxosHost` is tested, not proved.",
         ),
         Limit(
-            "all nodes list the same roles, and each machine is listed for its role",
+            "all nodes list the same distinct ids for a role, its machines among them",
             "A node may have any of the roles. With `--nodes N`, each role has N nodes.",
         ),
         Limit(

@@ -20,6 +20,8 @@ from spec.paxos import Paxos, Proposal
 from spec.voting import Acceptor, Ballot
 
 M = TypeVar("M")
+IDS = 2**64
+"""It exceeds each id."""
 
 
 @cache
@@ -36,15 +38,19 @@ def new_state(acceptors: Sequence[int], ids: Sequence[int]) -> State:
 class SymbolicTranslation(Translation):
     """The spec uses the code's own ids and values. Ballots are numbered as in the random runs."""
 
-    def __init__(self, proposers: Sequence[int]) -> None:
+    def __init__(self, proposers: Sequence[int] | None) -> None:
+        """With None for any number of proposers, a round has a ballot for each possible id."""
         self._proposers = proposers
+        self._in_a_round = IDS if proposers is None else len(proposers)
 
     def _rank(self, proposer: int) -> int:
+        if self._proposers is None:
+            return proposer
         return sum(other < proposer for other in self._proposers)
 
     def belongs_to(self, proposer: int, ballot: int) -> bool:
         """Whether a ballot of the spec is one of a proposer."""
-        return ballot % len(self._proposers) == self._rank(proposer)
+        return ballot % self._in_a_round == self._rank(proposer)
 
     def acceptor(self, n: int) -> Acceptor:
         """A node."""
@@ -52,7 +58,7 @@ class SymbolicTranslation(Translation):
 
     def ballot(self, b: impl.Ballot) -> Ballot:
         """A ballot's number in the order of all ballots: by rounds, then by proposers."""
-        return cast("Ballot", (b.round - 1) * len(self._proposers) + self._rank(b.proposer))
+        return cast("Ballot", (b.round - 1) * self._in_a_round + self._rank(b.proposer))
 
     def value(self, command: bytes) -> Value:
         """A command."""
@@ -74,12 +80,12 @@ class World(Generic[M]):
     machine: M
     spec: State
     config: impl.Config
+    names: SymbolicTranslation
     clients_value: bytes = b""
     """What `propose` has accepted, if the proposer is not idle."""
 
     def __post_init__(self) -> None:
         self.me = self.config.id
-        self.names = SymbolicTranslation(self.config.proposers)
 
     def has_sent(self, m: impl.Message, when: bool = True) -> bool | Fact:
         """That the spec has sent a message, if a condition holds. It has no Nack."""

@@ -17,6 +17,7 @@ from impl.raft import Entries, messages
 from impl.raft.messages import LIMIT, Message
 from model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
 from model_check.symbolic.values.choices import type_of
+from model_check.symbolic.values.clusters import is_unseen
 from model_check.symbolic.values.lists import holds_item, items_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
@@ -70,6 +71,7 @@ def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
 def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
     """Any other message of a kind: from a stranger, for another node, or malformed."""
     w, m = scene.world, _any_message(scene, kind, {})
+    now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
     now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
     # A node whose members may change answers all others. That is outside of this proof.

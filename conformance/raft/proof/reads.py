@@ -34,7 +34,8 @@ def answer(w: World, requester: int, context: bytes, index: int, when: bool = Tr
     spec = w.spec.copy()
     awaited = Variables(spec, w.me).awaited_round
     spec.take("confirm_read", w.me, w.me, when=is_watched)
-    for p in w.node.followers:
+    for p in w.followers:
         spec.take("confirm_read", w.me, p.id, when=all_of(is_watched, p.read_round > awaited))
-    spec.take("answer_read", w.me, when=is_watched)
+    with spec.with_quorum(when=is_watched):
+        spec.take("answer_read", w.me, when=is_watched)
     now.run.claim(_IS_NOT_BEHIND, implies(is_watched, w.watched.index <= index))

@@ -9,7 +9,7 @@ from __future__ import annotations
 from impl.raft import Config
 from model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
 from model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
-from model_check.symbolic.shapes.ids import LIMIT
+from model_check.symbolic.values.clusters import LIMIT
 from model_check.symbolic.values.lists import holds_item
 from model_check.symbolic.values.terms import all_of, any_of, not_
 
@@ -87,7 +87,7 @@ SCOPE = Scope(
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role""",
         ),
         Limit(
-            "all nodes have the same voters, with ids below 2^63",
+            "all nodes have the same voters, with distinct ids from 1 to 2^63 - 1",
             "Each node may list them in another order.",
         ),
         Limit(

@@ -18,6 +18,7 @@ from types import UnionType
 from typing import Any, cast, get_args
 
 from model_check.symbolic.code.attributes import Trusted, attribute, looked_up
+from model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
 from model_check.symbolic.code.texts import LOGGING, is_plain, text_of
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
@@ -296,6 +297,12 @@ def _dict(source: Any = (), /, **named: Any) -> Dict:
     return found
 
 
+def _from_keys(keys: Any, value: object = None, /) -> object:
+    if is_crowd(keys):
+        return from_keys(rows_of(keys), value)
+    return _dict((key, value) for key in keys)
+
+
 def _int(value: Any = 0) -> Any:
     value = resolve(value)
     return value + 0 if type(value) in _NUMBERS else _natively(int)(value)
@@ -376,7 +383,7 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
         now.path.writes.field(owner, "args")
         return method  # type: ignore[no-any-return]  # it only keeps its arguments
     if owner is dict and name == "fromkeys":
-        return lambda keys, value=None: _dict((key, value) for key in keys)
+        return _from_keys
     return None
 
 
@@ -469,7 +476,14 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
         (bisect.bisect_left, with_key(_bisect(bisect.bisect_left))),
         (bisect.bisect_right, with_key(_bisect(bisect.bisect_right))),
     ]
-    found = [(plain, with_keywords(model, _KEYWORDS.get(plain, ()))) for plain, model in found]
-    found += [(super, super), (dict, _dict), (dataclasses.replace, replace)]
+    found = [
+        (plain, with_keywords(with_crowds(plain, model, callee), _KEYWORDS.get(plain, ())))
+        for plain, model in found
+    ]
+    found += [
+        (super, super),
+        (dict, with_crowds(dict, _dict, callee)),
+        (dataclasses.replace, replace),
+    ]
     found += [(vars(logging)[name], LOGGING[name]) for name in LOGGING.keys() & vars(logging)]
     return {id(plain): model for plain, model in found}

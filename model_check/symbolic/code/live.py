@@ -40,6 +40,8 @@ _NOT_BEHAVIOUR = {
 }  # fmt: skip
 _NAMES = ("__module__", "__name__", "__qualname__")
 _SCALARS = (bool, int, float, str, bytes, range, type(None))
+_REWRITTEN: dict[tuple[CodeType, str, str], Rewritten] = {}
+"""All proofs in a process share them."""
 EVERYTHING = "*"
 """An outcome that depends on this is repeated after any change."""
 
@@ -87,6 +89,7 @@ class Program(hooks.Program):
         self._mentions: dict[str, set[str]] = defaultdict(set)
         self._seen: dict[int, tuple[object, int]] = {}
         self._outline = hashlib.sha256()
+        self._files: set[str] = set()
         self._sources: dict[str, Source] = {}
         self._rewritten: dict[FunctionType, Rewritten] = {}
         self._merges: dict[int, bool] = {}
@@ -232,7 +235,7 @@ class Program(hooks.Program):
 
     def owns(self, file: str) -> bool:
         """Whether a file has a function that was rewritten."""
-        return file in self._sources
+        return file in self._files
 
     # --- Rewriting
 
@@ -271,17 +274,22 @@ class Program(hooks.Program):
             return
         code = function.__code__
         if function not in self._rewritten:
-            if code.co_filename not in self._sources:
-                self._sources[code.co_filename] = Source(code.co_filename)
             # A function without a name here was made after the import. Its maker has a name.
             name = self._names.get(function, f"{function.__module__}:{function.__qualname__}")
-            found = self._rewritten[function] = self._sources[code.co_filename].rewritten(
-                code, name
-            )
+            found = self._rewritten[function] = self._rewrite(code, name)
             self._merges |= {id(inner): False for inner in codes_in(found.code)}
             self._merges[id(found.code)] = found.merges
         self._plain[function] = code
         function.__code__ = self._rewritten[function].code
+
+    def _rewrite(self, code: CodeType, name: str) -> Rewritten:
+        file = code.co_filename
+        self._files.add(file)
+        if (code, file, name) not in _REWRITTEN:
+            if file not in self._sources:
+                self._sources[file] = Source(file)
+            _REWRITTEN[code, file, name] = self._sources[file].rewritten(code, name)
+        return _REWRITTEN[code, file, name]
 
     def prepare(self, function: FunctionType) -> bool:
         """Rewrite a function, unless that is done. Returns whether to merge its paths."""

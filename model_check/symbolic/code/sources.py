@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import ast
-import copy
 import hashlib
+import pickle
 import warnings
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -71,7 +71,7 @@ class Source:
 
     def rewritten(self, code: CodeType, name: str) -> Rewritten:
         """The rewritten form of a function of this file. Its blocks get the name."""
-        node = copy.deepcopy(self._definition(code))
+        node = pickle.loads(pickle.dumps(self._definition(code)))  # much faster than deepcopy
         lines = mark_blocks(node, name) if isinstance(node, ast.FunctionDef) else {}
         return Rewritten(self._compiled(node, code, name), lines, _merges(node))
 

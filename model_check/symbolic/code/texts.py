@@ -11,6 +11,7 @@ from typing import Any, cast
 
 from model_check.symbolic.code.admission import is_own
 from model_check.symbolic.values.choices import Choice, cases_of, resolve, type_of
+from model_check.symbolic.values.crowds import Crowd
 from model_check.symbolic.values.lists import List, content_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.shares import Share
@@ -69,6 +70,8 @@ def _shown_in(value: Any) -> Iterable[object]:
         return content if isinstance(content, list) else _only_terms([content.read(INDEX)])
     if isinstance(value, Dict | dict):
         return _only_terms([item for _, (_, item) in entries_of(cast("Any", value))])
+    if isinstance(value, Crowd):
+        return _only_terms([item for _, item in value.rows.cases()])
     if isinstance(value, Table):
         return _only_terms([item for _, item in value.cases()])
     if isinstance(value, tuple | list):

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from model_check.symbolic.paths.solver import Facts
 from model_check.symbolic.paths.universals import Points, Universal
+from model_check.symbolic.values.clusters import Tally
 from model_check.symbolic.values.signals import Claim, Unlike
 from model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, key_of, not_
 
@@ -40,6 +41,8 @@ class Knowledge:
     wishes: list[Wish] = field(default_factory=list)
     marks: list[tuple[Hashable, bool]] = field(default_factory=list)
     """Blocks that this path may be the first to reach, each with its condition."""
+    tallies: list[Tally] = field(default_factory=list)
+    """What the code has counted in a cluster of any size, in the order of time."""
     claims: list[tuple[Claim, bool | Universal]] = field(default_factory=list)
     """Those that are not proved yet."""
 
@@ -78,7 +81,10 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
 
     Both must have the same facts about all indexes.
     """
+    if [tally.role for tally in a.tallies] != [tally.role for tally in b.tallies]:
+        raise Unlike
     found = Knowledge(
+        tallies=[y.unless(is_a, x) for x, y in zip(a.tallies, b.tallies, strict=True)],
         facts={key: fact for key, fact in a.facts.items() if key in b.facts},
         known={key: None for key in a.known if key in b.known},
         universals=a.universals,

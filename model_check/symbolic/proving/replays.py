@@ -19,6 +19,7 @@ from model_check.symbolic.proving.obligations import Obligation
 from model_check.symbolic.proving.results import Counterexample
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of
+from model_check.symbolic.values.crowds import CrowdDict, CrowdFrozenSet, CrowdTuple
 from model_check.symbolic.values.run import running
 from model_check.symbolic.values.shares import Share, with_rank
 from model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
@@ -36,6 +37,18 @@ class _AnyText:
         return type(other) is str
 
     __hash__ = None  # type: ignore[assignment]  # it equals many texts
+
+
+@dataclass
+class _InAnyOrder:
+    """The plain form of a sequence with an item for each node."""
+
+    items: list[object]
+
+    def __eq__(self, other: object) -> bool:
+        return any(list(order) == other for order in itertools.permutations(self.items))
+
+    __hash__ = None  # type: ignore[assignment]  # as for a list
 
 
 @dataclass(frozen=True)
@@ -131,17 +144,19 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
         return _AnyText()
     if type(value) is Choice:
         return next(form(option) for when, option in cases_of(value) if evaluate(when))
+    if isinstance(value, CrowdTuple):
+        return _InAnyOrder([form(item) for when, item in value.watched_items() if evaluate(when)])
     if type(value) in (list, lists.Outbox):
         return [form(item) for item in lists.added_to(value)]
     if isinstance(value, lists.List | tuple | deque):
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
-    if type(value) is dict or isinstance(value, tables.Dict):
+    if type(value) is dict or isinstance(value, tables.Dict | CrowdDict):
         entries = tables.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
     if isinstance(value, set | frozenset):
         return {repr(form(key)) for key in value}
-    if isinstance(value, tables.SetLike):
+    if isinstance(value, tables.SetLike | CrowdFrozenSet):
         return {repr(form(key)) for when, key in tables.elements_of(value) if evaluate(when)}
     if value is None or isinstance(value, int | float | str | bytes | enum.Enum | type):
         return value

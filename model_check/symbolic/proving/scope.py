@@ -17,8 +17,16 @@ from typing import Any, TypeVar, cast
 
 from model_check.symbolic.code.admission import is_own, is_python, is_special
 from model_check.symbolic.code.live import EVERYTHING
-from model_check.symbolic.proving.obligations import ANY_NODE, Obligation, Refused, Subject, call
+from model_check.symbolic.proving.obligations import (
+    ANY_NODE,
+    ANY_SIZE,
+    Obligation,
+    Refused,
+    Subject,
+    call,
+)
 from model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
+from model_check.symbolic.shapes.ids import WATCHED
 from model_check.symbolic.values.lists import holds_item
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import PathEnd, Undecided
@@ -79,7 +87,7 @@ class Scope:
             self.package.rpartition(".")[2],
             self.package,
             nodes,
-            [Obligation(n, ANY_NODE, partial(_prepared, b, nodes)) for n, b in bodies.items()],
+            [_obligation(name, body, nodes) for name, body in bodies.items()],
             covers=self.covers,
             assumptions=tuple(limit.words for limit in self.assumptions),
             leaves_out=tuple(limit.words for limit in self.exclusions),
@@ -118,8 +126,9 @@ class Scope:
             raise Undecided(reason, f"refuse them, or add them to {short_path(self.file)}")
 
 
-def _prepared(body: Body, nodes: int) -> Callable[[], None]:
-    return partial(body, nodes)
+def _obligation(name: str, body: Body, nodes: int) -> Obligation:
+    with_nodes = partial(_obligation, name, body) if nodes == ANY_SIZE else None
+    return Obligation(name, ANY_NODE, lambda: partial(body, nodes), with_nodes)
 
 
 def any_accepted(cls: type[T], refusal: type[Exception], nodes: int) -> T:
@@ -127,7 +136,7 @@ def any_accepted(cls: type[T], refusal: type[Exception], nodes: int) -> T:
 
     An option of another type than these keeps its default, so the scope must exclude it.
     """
-    ids = TupleOf(*[NUMBER] * nodes)
+    ids = TupleOf(*[NUMBER] * (nodes or WATCHED))
     shapes: dict[object, Shape] = {
         "int": NUMBER,
         "bool": FLAG,

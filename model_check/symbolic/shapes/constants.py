@@ -12,9 +12,10 @@ from model_check.symbolic.code.attributes import Trusted
 from model_check.symbolic.paths.scripts import Script
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
+from model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Signal
-from model_check.symbolic.values.terms import KINDS, all_of
+from model_check.symbolic.values.terms import KINDS, all_of, implies
 from model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -43,7 +44,11 @@ def _without_fork(make: Callable[[], object]) -> object:
     finally:
         path.script, path.search.joins, path.uses = before
         learnt = path.cut_back(sizes)
-    return _FORKS if trial.later or learnt.facts or learnt.inputs or learnt.claims else found
+    return (
+        _FORKS
+        if trial.later or learnt.facts or learnt.inputs or learnt.claims or learnt.tallies
+        else found
+    )
 
 
 def _frozen(thing: T) -> T:
@@ -72,6 +77,8 @@ def _parts_of(thing: Any) -> Iterable[object]:
         return [option for _, option in cases_of(thing)]
     if kind is FunctionType:
         return _closed_in(thing)
+    if kind is CrowdDict:
+        return [thing.rows]
     if kind is MethodType:
         return [thing.__self__]
     if isinstance(thing, list | tuple):
@@ -95,6 +102,10 @@ def alike(a: Any, b: Any) -> bool:
     kind = type_of(a)
     if kind is not type_of(b):
         return False
+    if isinstance(a, Crowd) and isinstance(b, Crowd):
+        return _alike_for_each_node(a, b)
+    if isinstance(a, Crowd) or isinstance(b, Crowd):
+        return False
     if kind is dict:
         return alike(tables.entries_of(a), tables.entries_of(b))
     if issubclass(kind, list | tuple):
@@ -104,3 +115,12 @@ def alike(a: Any, b: Any) -> bool:
     if is_python(kind.__module__) or issubclass(kind, enum.Enum):
         return same(a, b)
     return alike(fields_of(resolve(a)), fields_of(resolve(b)))
+
+
+def _alike_for_each_node(a: Crowd, b: Crowd) -> bool:
+    if a.rows.cluster.role != b.rows.cluster.role or len(a.rows.extra) != len(b.rows.extra):
+        return False
+    if isinstance(a, CrowdList) and a.falls is not b.falls:
+        return False
+    rows = zip(a.rows.watched + a.rows.extra, b.rows.watched + b.rows.extra, strict=True)
+    return all_of(*[all_of(c == d, implies(c, alike(x, y))) for (c, x), (d, y) in rows])

@@ -5,16 +5,31 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 
-from model_check.symbolic.values.lists import as_items, holds_item
+from model_check.symbolic.values.clusters import LIMIT, Cluster, is_member
+from model_check.symbolic.values.lists import as_items
 from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, ite, not_, number
+from model_check.symbolic.values.terms import all_of, flag, implies, ite, not_, number
 
-LIMIT = 2**63
-"""No message has room for a larger id."""
+WATCHED = 3
+"""Of a cluster of any size. A replay has just these."""
 _STRANGER = 99
 
 
-def any_ids(role: str, count: int, lowest: int) -> tuple[int, ...]:
+def any_ids(role: str, count: int, lowest: int, at_least: int = WATCHED) -> tuple[int, ...]:
+    """With a count of 0, a cluster of any size from `at_least` on."""
+    ids = _distinct_ids(role, count or WATCHED, lowest)
+    if count or not now.is_symbolic:
+        return ids
+    found = Cluster(ids)
+    found.role, found.lowest, found.unseen = role, lowest, number(f"unseen {role}s")
+    found.present = tuple(i < at_least or flag(f"has {role} {i + 1}") for i in range(WATCHED))
+    for before, after in pairwise([*found.present, found.unseen > 0]):  # members are watched first
+        now.run.define(implies(after, before))
+    now.path.is_replayable = all_of(now.path.is_replayable, found.unseen == 0, *found.present)
+    return found
+
+
+def _distinct_ids(role: str, count: int, lowest: int) -> tuple[int, ...]:
     """Unless a counterexample needs others, they are 1 to `count`."""
     ids = tuple(now.run.new(f"id of {role} {place}", int, place) for place in range(1, count + 1))
     now.run.define(all_of(*[all_of(lowest <= n, n < LIMIT) for n in ids]))
@@ -24,6 +39,8 @@ def any_ids(role: str, count: int, lowest: int) -> tuple[int, ...]:
 
 def one_and_the_others(ids: Sequence[int]) -> tuple[int, ...]:
     """Any one of the ids, and then the others in their order. This does not fork."""
+    if isinstance(ids, Cluster):
+        return ids  # the code cannot see their order
     place = number("node", 1, len(ids))
     others = [ite(i < place, low, high) for i, (low, high) in enumerate(pairwise(ids), 1)]
     found = as_items(list(ids)).read(place - 1), *others
@@ -31,10 +48,21 @@ def one_and_the_others(ids: Sequence[int]) -> tuple[int, ...]:
     return found
 
 
+def any_sender(cluster: Sequence[int], ids: Sequence[int], name: str) -> int | None:
+    """Any of some members, or None. In a cluster of any size, the first one stands for all."""
+    place = number(name, 0, len(ids))
+    if not ids or place == len(ids):
+        return None
+    if isinstance(cluster, Cluster):
+        now.run.assume(place == 0)
+        return ids[0]
+    return as_items(list(ids)).read(place)
+
+
 def any_stranger(ids: Sequence[int]) -> int:
-    """Any number but these."""
+    """Any number that is no member's id."""
     found = now.run.new("stranger", int, _STRANGER)
-    now.run.define(not_(holds_item(ids, found)))
+    now.run.define(not_(is_member(ids, found)))
     return found
 
 

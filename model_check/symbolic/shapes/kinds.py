@@ -9,13 +9,16 @@ from __future__ import annotations
 import dataclasses
 from abc import ABC, abstractmethod
 from collections import deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeVar
 
 from model_check.behaviour.wording import listed
 from model_check.symbolic.values import lists, tables
-from model_check.symbolic.values.choices import cases_of, one_of, same, type_of
+from model_check.symbolic.values.choices import Case, cases_of, one_of, same, type_of
+from model_check.symbolic.values.clusters import Cluster, any_member, is_member, is_unseen
+from model_check.symbolic.values.crowds import CrowdDict, CrowdSet
 from model_check.symbolic.values.lists import Items
+from model_check.symbolic.values.rows import Rows
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.shares import Share, share
 from model_check.symbolic.values.signals import Undecided
@@ -121,12 +124,36 @@ class OneOf(Shape):
         return any_of(*[same(value, option) for option in self._values if type_of(option) is kind])
 
 
-class Among(OneOf):
-    """One of a few ids, as a single number. Its input is its place among them, from 1 on."""
+class Among(Shape):
+    """The id of any member of a cluster."""
+
+    def __init__(self, ids: Sequence[int]) -> None:
+        self._ids = ids
+
+    def any(self, name: str) -> int:
+        return any_member(self._ids, name)
+
+    def has(self, value: Any) -> bool:
+        return type_of(value) is int and is_member(self._ids, value)
+
+
+class OrUnseen(OneOf):
+    """One of a few values, or the id of an unseen node if the cluster has any size."""
+
+    def __init__(self, ids: Sequence[int], *values: object) -> None:
+        super().__init__(*values)
+        self._ids = ids
 
     def any(self, name: str) -> Any:
-        ids = lists.as_items(list(self._values))
-        return ids.read(number(name, 1, ids.size) - 1)
+        if not isinstance(self._ids, Cluster):
+            return super().any(name)
+        other = now.run.new(f"unseen {name}", int)
+        found = one_of(name, *self._values, other)
+        now.run.define(implies(cases_of(found)[-1][0], self._ids.hides(other)))
+        return found
+
+    def has(self, value: Any) -> bool:
+        return any_of(super().has(value), type_of(value) is int and is_unseen(self._ids, value))
 
 
 class Optional(Shape):
@@ -210,42 +237,59 @@ class Outbox(Shape):
         return type_of(value) is list
 
 
+def _rows(cluster: Cluster, cases: list[Case[Any]], name: str) -> Rows:
+    """Any number of the unseen nodes have an item, too."""
+    unseen = number(f"unseen nodes in {name}")
+    are_members = [implies(c, there) for (c, _), there in zip(cases, cluster.present, strict=True)]
+    now.run.define(all_of(unseen <= cluster.unseen, *are_members))
+    return Rows(cluster, tuple(cases), unseen)
+
+
+def _is_key(keys: Sequence[Any], key: Any) -> bool:
+    return Among(keys).fits(key) if isinstance(keys, Cluster) else lists.holds_item(keys, key)
+
+
 class SetOf(Shape):
     """A set of some of a few distinct values."""
 
-    def __init__(self, members: Iterable[object]) -> None:
-        self._members = tuple(members)
+    def __init__(self, members: Sequence[object]) -> None:
+        self._members = members
 
-    def any(self, name: str) -> set[Any]:
+    def any(self, name: str) -> Any:
         members = enumerate(self._members, 1)
-        return tables.set_of([(flag(f"{place} in {name}"), key) for place, key in members])
+        cases = [(flag(f"{place} in {name}"), key) for place, key in members]
+        if isinstance(self._members, Cluster):
+            return CrowdSet(_rows(self._members, cases, name))
+        return tables.set_of(cases)
 
     def has(self, value: Any) -> bool:
         if type_of(value) is not set:
             return False
         found = tables.elements_of(value)
-        return all_of(*[implies(c, lists.holds_item(self._members, key)) for c, key in found])
+        return all_of(*[implies(c, _is_key(self._members, key)) for c, key in found])
 
 
 class DictOf(Shape):
     """A dict with some of a few distinct keys."""
 
-    def __init__(self, keys: Iterable[object], value: Shape) -> None:
-        self._keys = tuple(keys)
+    def __init__(self, keys: Sequence[object], value: Shape) -> None:
+        self._keys = keys
         self._value = value
 
-    def any(self, name: str) -> dict[Any, Any]:
+    def any(self, name: str) -> Any:
         entries = [
             (key, (flag(f"{place} in {name}"), self._value.any(f"{name}[{place}]")))
             for place, key in enumerate(self._keys, 1)
         ]
+        if isinstance(self._keys, Cluster):
+            return CrowdDict(_rows(self._keys, [case for _, case in entries], name))
         return tables.dict_of(entries)
 
     def has(self, value: Any) -> bool:
         if type_of(value) is not dict:
             return False
         return tables.each_entry(
-            value, lambda k, v: all_of(lists.holds_item(self._keys, k), self._value.fits(v))
+            value, lambda k, v: all_of(_is_key(self._keys, k), self._value.fits(v))
         )
 
 

@@ -12,6 +12,9 @@ from model_check.symbolic.shapes.constants import alike, held_by
 from model_check.symbolic.shapes.inference import completed, listed_in
 from model_check.symbolic.shapes.kinds import (
     CONSTANT,
+    FLAG,
+    NUMBER,
+    Guessed,
     Misfit,
     Table,
     UnknownField,
@@ -20,7 +23,7 @@ from model_check.symbolic.shapes.kinds import (
 from model_check.symbolic.values.lists import Mutable
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import Term, not_
+from model_check.symbolic.values.terms import Opaque, Term, not_
 from model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -67,6 +70,15 @@ class Objects:
         self._made[id(made)] = _Made(made, table, values)
         return made
 
+    def read_only(self, template: T, table: Table, **given: object) -> T:
+        """An object of an unseen node. The code may read only its numbers and flags."""
+        made = object.__new__(type(template))
+        for name in fields_of(template):
+            is_scalar = table.get(name) in (NUMBER, FLAG)
+            value = table[name].any(f"unseen.{name}") if is_scalar else Opaque()
+            object.__setattr__(made, name, given.get(name, value))
+        return made
+
     def spell(self, thing: object, words: str) -> None:
         """Say how a clause reads an object that `any` has made."""
         for name, value in self._made[id(thing)].values.items():
@@ -77,6 +89,19 @@ class Objects:
         """The shapes of all fields, also of those that its table does not list."""
         made = self._made.get(id(shaped.thing)) or self._made.get(id(shaped.template))
         return made.table if made else completed(shaped.table, shaped.template, self._ids)
+
+    def forget(
+        self, shaped: Shaped, prefix: str, names: Sequence[str] = ()
+    ) -> set[tuple[int, str]]:
+        """For a loop: give any values to these fields, and to those that no table lists.
+
+        Returns what a round may then change: the id of each object, with the name of its field.
+        """
+        return {
+            _renew(shaped.thing, name, shape.any(prefix + name))
+            for name, shape in self.table_of(shaped).items()
+            if type(shape) is Guessed or (name in names and shape is not CONSTANT)
+        }
 
     def check(self, *objects: Shaped) -> None:
         """Check that each field has its shape, and that no two fields share a container.
@@ -110,6 +135,19 @@ def check_listed(thing: object, table: Table) -> None:
     """For an object of a real run: check the fields that a table lists. Raises Undecided."""
     for name, shape in listed_in(table, thing).items():
         _demand(thing, name, shape.fits(getattr(thing, name)))
+
+
+def _renew(thing: object, name: str, value: object) -> tuple[int, str]:
+    """A container stays the same object, because a local name may hold it."""
+    old = getattr(thing, name)
+    if not isinstance(old, Mutable):
+        setattr(thing, name, value)
+        return id(thing), name
+    if type(old) is not type(value):
+        return id(None), ""  # it stays as it is, and no round may change it
+    for part in old.parts:
+        setattr(old, part, getattr(value, part))
+    return id(old), ""
 
 
 def _differs(value: object, first: object) -> bool:

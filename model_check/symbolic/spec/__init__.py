@@ -5,6 +5,7 @@ messages. Lemmas of the spec's proof are assumed for that part. Only `first` for
 
 - `state.py` is what an obligation uses.
 - `values.py` has logs and sets. `evaluation.py` reads the IR.
+- `quorums.py`: majorities of any number of nodes.
 
 A value that the spec leaves undefined is arbitrary here. The spec's own proof shows that no step
 needs such a value.

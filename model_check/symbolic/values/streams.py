@@ -6,7 +6,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Self
 
 from model_check.symbolic.values.choices import Case, joined, resolve, truth
+from model_check.symbolic.values.crowds import Crowd
 from model_check.symbolic.values.lists import Deque, Items, List, Mutable, Range, is_open, items_of
+from model_check.symbolic.values.rows import Rows
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.tables import Table, cases_in
@@ -51,14 +53,14 @@ class Stream(Mutable):
         self.keep = keep
         self._iterator: Iterator[Any] | None = None
         self._version = self._present_version()
-        if not isinstance(self.source, Table | List | Range | Derived | list | tuple):
+        if not isinstance(self.source, Table | Crowd | List | Range | Derived | list | tuple):
             self._iterator = iter(self.source)  # as in Python, this runs or raises at once
 
     def _present_version(self) -> object:
         source = self.source
         if type(source) is Deque:
             return id(source.content), source.content
-        return source.version() if isinstance(source, Table) else None
+        return source.version() if isinstance(source, Table | Crowd) else None
 
     def _begin(self) -> None:
         if self._present_version() != self._version:
@@ -158,6 +160,14 @@ class Stream(Mutable):
         self.changes()
         self._iterator = iter(())
         return found
+
+    def of_all_nodes(self) -> Rows:
+        """All items, if the source is a crowd."""
+        self._begin()
+        self.changes()
+        crowd: Crowd = self.source
+        self.source = Opaque()
+        return crowd.yielded().each(self.make, self.keep)
 
     def numbers(self) -> list[int] | None:
         """The items in some order, if they are integers that come from a set or a dict."""

@@ -282,9 +282,9 @@ WITH_THE_CALLER = [
         "no list that belongs to its caller",
     ),
     Mistake(
-        "a refused command is forwarded",
-        Edit("raft.core", _FORWARDS, f"{_FORWARDS}        raise NotLeader(None)\n"),
-        "propose, not leading",
+        "a refused transfer takes place",
+        Edit("raft.transfer", "target, 0\n", "target, 0\n    raise NotLeader(None)\n"),
+        "transfer_leadership, leading",
         "A refused call has no effect",
     ),
     Mistake(
@@ -419,8 +419,8 @@ BEYOND_THE_MODELS = [
         Edit(
             "raft.election",
             _VOTE,
-            _VOTE + "\n    for _ in node.log._terms:\n        pass\n"
-            "    node.outbox_after_write[-1].vote_granted = True",
+            _VOTE + "\n    reply = node.outbox_after_write[-1]\n"
+            "    for _ in node.log._terms:\n        pass\n    reply.vote_granted = True",
         ),
         "RequestVote, not leading",
         "VoteReply.vote_granted changes",

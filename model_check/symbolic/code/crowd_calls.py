@@ -1,0 +1,148 @@
+"""The built-in functions, on containers with an item for each node of a cluster of any size."""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from model_check.symbolic.code.merging import merged
+from model_check.symbolic.values.choices import one_of, resolve, truth, type_of
+from model_check.symbolic.values.crowds import (
+    Crowd,
+    CrowdDict,
+    CrowdFrozenSet,
+    CrowdList,
+    CrowdSet,
+    CrowdTuple,
+)
+from model_check.symbolic.values.lists import List
+from model_check.symbolic.values.rows import Rows, as_set, demand, refuse
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.streams import Stream
+from model_check.symbolic.values.tables import Dict
+from model_check.symbolic.values.terms import Opaque, all_of, implies, not_
+
+_HOLDER = "node with the extreme"
+
+
+def is_crowd(values: object) -> bool:
+    """Whether this is such a container, or an iterator over one."""
+    return isinstance(values.source if type(values) is Stream else values, Crowd)
+
+
+def rows_of(values: Crowd | Stream) -> Rows:
+    """All items. This uses an iterator up."""
+    return values.of_all_nodes() if isinstance(values, Stream) else values.yielded()
+
+
+def _sum(rows: Rows, start: int = 0) -> int:
+    for present, item in rows.cases():
+        counts = type_of(item) in (bool, int) and all_of(item >= 0, item <= 1)
+        demand(implies(present, counts), "a sum of other values than 0 and 1")
+    return start + rows.each(None, truth).count()
+
+
+def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> CrowdList:
+    found = CrowdList(rows)
+    found.sort(key, reverse)
+    return found
+
+
+def _dict(rows: Rows) -> CrowdDict:
+    if rows.extra or not all(type(item) is tuple and len(item) == 2 for _, item in rows.cases()):
+        refuse("this dict")
+    rows.by_node(lambda _, pair: pair[0]).of_ids()
+    return CrowdDict(rows.by_node(lambda _, pair: pair[1]))
+
+
+def from_keys(rows: Rows, value: object) -> CrowdDict:
+    """`dict.fromkeys`."""
+    found = replace(rows, extra=()).of_ids()
+    for present, key in rows.extra:
+        found = replace(
+            found, extra=(*found.extra, (all_of(present, not_(found.has_id(key))), key))
+        )
+    return CrowdDict(found.by_node(lambda *_: value))
+
+
+def _extreme(is_max: bool, rows: Rows, *, key: Any = None, **default: object) -> object:
+    if rows.size() == 0:
+        return max((), **default)  # type: ignore[call-overload]  # the default, or Python's error
+    if not rows.cluster.has_a_spare or rows.extra or now.path.uses[_HOLDER]:
+        return _sorted(rows, key=key, reverse=is_max)[0]
+    # Some node has the extreme item. The spare watched node is chosen to be that one.
+    ranks = rows.each(lambda item: _ordered(item if key is None else key(item)))
+    now.run.settle()
+    now.run.approximate()
+    place = resolve(one_of(_HOLDER, 0, 1))
+    (present, best), beats = ranks.watched[place], operator.gt if is_max else operator.lt
+    now.run.assume(present)
+    for there, rank in ranks.cases():
+        now.run.assume(implies(there, not_(merged(partial(beats, rank, best)))))
+    return rows.watched[place][1]
+
+
+def _ordered(value: Any) -> object:
+    """An item that none beats is the extreme one only in a total order."""
+    value = resolve(value)
+    if isinstance(value, tuple):
+        return tuple(map(_ordered, value))
+    if type_of(value) not in (int, bytes):
+        refuse("an extreme of other values than numbers, bytes and tuples")
+    return value
+
+
+MODELS: dict[object, Callable[..., Any]] = {
+    tuple: CrowdTuple,
+    list: CrowdList,
+    set: lambda rows: CrowdSet(as_set(rows)),
+    frozenset: lambda rows: CrowdFrozenSet(as_set(rows)),
+    dict: _dict,
+    max: partial(_extreme, True),
+    min: partial(_extreme, False),
+    sum: _sum,
+    sorted: _sorted,
+    any: lambda rows: rows.each(None, truth).size() > 0,
+    all: lambda rows: rows.each(None, lambda item: not_(truth(item))).size() == 0,
+}
+
+
+def with_crowds(
+    plain: object, model: Callable[..., Any], callee: Callable[[Any], Any]
+) -> Callable[..., Any]:
+    """The model of a built-in function, also for a crowd as its first argument."""
+    if plain not in MODELS:
+        return model
+
+    def call(*arguments: Any, **named: object) -> Any:
+        if not arguments or not is_crowd(arguments[0]):
+            return model(*arguments, **named)
+        if named.get("key") is not None:
+            named["key"] = callee(named["key"])
+        return MODELS[plain](rows_of(arguments[0]), *arguments[1:], **named)
+
+    return call
+
+
+def collected(into: object, source: Crowd, make: Callable[[Any], Any], is_dict: bool) -> Crowd:
+    """The container after `for x in source: into.append(...)`, or after `into[...] = ...`.
+
+    The result takes the place of the old container, which refuses each further use.
+    """
+    if not isinstance(into, List | Dict) or type(into) is not (Dict if is_dict else List):
+        refuse("a loop that fills this container")
+    before = into.copy()
+    into.changes()
+    setattr(into, into.parts[0], Opaque())
+    rows = source.yielded().each(make)
+    if not isinstance(before, Dict):
+        return CrowdList(rows) + before
+    found = _dict(rows)
+    for present, (key, value) in before.items().cases():
+        if present:
+            demand(not_(found.has(key)), "a loop that replaces a value")
+            found[key] = value
+    return found

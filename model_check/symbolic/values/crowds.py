@@ -1,0 +1,347 @@
+"""Containers with at most one item for each node of a cluster of any size (`clusters.py`).
+
+The order of their items is unknown. So the code may count, filter, map and sort them, and look a
+node up, but it may not ask for a position.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import replace
+from itertools import chain
+from typing import Any, ClassVar, NoReturn, Self, TypeVar, cast
+
+from model_check.symbolic.values.choices import (
+    Case,
+    resolve,
+    type_of,
+)
+from model_check.symbolic.values.clusters import Cluster
+from model_check.symbolic.values.lists import List, OfAllNodes, length
+from model_check.symbolic.values.rows import (
+    Rows,
+    as_set,
+    demand,
+    go_through_all_nodes,
+    refuse,
+    unseen_of,
+)
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
+from model_check.symbolic.values.terms import all_of, any_of, not_
+
+T = TypeVar("T")
+_MISSING = object()
+
+
+class Crowd(OfAllNodes):
+    """What all these containers share."""
+
+    __slots__ = ("rows",)
+    parts = ("rows",)
+
+    def __init__(self, rows: Rows) -> None:
+        super().__init__()
+        self.rows = rows
+
+    def yielded(self) -> Rows:
+        """What a loop over it gets."""
+        return self.rows
+
+    def version(self) -> object:
+        """It differs after each change."""
+        return self.rows
+
+    def watched_items(self) -> list[Case[Any]]:
+        """For a claim about each item."""
+        return self.yielded().cases()
+
+    def size(self) -> int:
+        """The number of all items."""
+        return self.rows.count()
+
+    def is_filled(self) -> bool:
+        """Whether it has an item."""
+        return self.rows.size() > 0
+
+    def has(self, item: object) -> bool:
+        """`item in self`, without a fork."""
+        return self.yielded().of_ids().has_id(item)
+
+    def __bool__(self) -> bool:
+        return bool(self.is_filled())
+
+    def __eq__(self, other: object) -> bool:
+        other = resolve(other)
+        if other is not self:
+            is_few = isinstance(other, tuple | List | SetLike | Dict)
+            demand(is_few and self.rows.size() != length(other), "this `==`")
+        return other is self
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    __hash__ = OfAllNodes.__hash__
+
+    def _become(self, rows: Rows) -> None:
+        self.changes()
+        self.rows = rows
+
+    def clear(self) -> None:
+        """As in Python. So are the methods without a docstring below."""
+        self._become(Rows(self.rows.cluster, tuple((False, x) for _, x in self.rows.watched), 0))
+
+
+class CrowdTuple(Crowd):
+    """A tuple."""
+
+    __slots__ = ()
+    stands_for: ClassVar[type] = tuple
+
+    def __add__(self, other: Any) -> Self:
+        if type_of(other) is not self.stands_for:
+            refuse("this `+`")
+        extra = (*self.rows.extra, *[(True, item) for item in resolve(other)])
+        return type(self)(replace(self.rows, extra=extra))
+
+    __radd__ = __add__
+
+
+class CrowdList(CrowdTuple):
+    """A list. Once it is sorted, its positions have a model."""
+
+    __slots__ = ("falls",)
+    parts = ("rows", "falls")
+    stands_for = list
+
+    def __init__(self, rows: Rows) -> None:
+        super().__init__(rows)
+        self.falls: bool | None = None
+        """None unless it is sorted."""
+
+    def __iadd__(self, other: Any) -> Self:
+        self._become((self + other).rows)
+        self.falls = None
+        return self
+
+    def append(self, item: object) -> None:
+        self.__iadd__([item])
+
+    def sort(self, key: object = None, reverse: object = False) -> None:
+        are_numbers = all(type_of(item) is int for _, item in self.rows.cases())
+        if key is not None or type(reverse) is not bool or not are_numbers:
+            refuse("to sort other values than numbers, or by a key,")
+        self.changes()
+        self.falls = reverse
+
+    def __getitem__(self, index: Any) -> int:
+        """The value that so many items reach, and fewer exceed."""
+        if self.falls is None or type_of(index) is not int:
+            refuse("a position in a list of nodes")
+        go_through_all_nodes()
+        size = self.rows.size()
+        index = index + size if index < 0 else index
+        if not all_of(index >= 0, index < size):
+            raise IndexError("list index out of range")
+        above = index if self.falls else size - 1 - index
+        found = now.run.new("sorted item", int)
+        reach = self.rows.each(None, lambda item: item >= found).count()
+        exceed = sum(all_of(present, item > found) for present, item in self.rows.cases())
+        now.run.define(all_of(exceed <= above, above < reach))
+        return found
+
+
+class CrowdFrozenSet(Crowd):
+    """A frozenset of ids."""
+
+    __slots__ = ()
+    stands_for: ClassVar[type] = frozenset
+
+    def _other(self, given: object) -> Rows:
+        other, cluster = resolve(given), self.rows.cluster
+        if not isinstance(other, CrowdFrozenSet):
+            if not isinstance(other, SetLike):
+                refuse("this operation on sets")
+            return as_set(
+                Rows(cluster, ((False, None),) * len(cluster), 0, tuple(elements_of(other)))
+            )
+        if other.rows.cluster.role != cluster.role:
+            refuse("this operation on the nodes of two roles")
+        return other.yielded()
+
+    def _made(self, left: object, right: object, connect: Callable[[bool, bool], bool]) -> Crowd:
+        a, b = self._other(left), self._other(right)
+        pairs = zip(a.cluster, a.watched, b.watched, strict=True)
+        watched = tuple((connect(x, y), node) for node, (x, _), (y, _) in pairs)
+        is_frozen = type_of(left) is frozenset and type_of(right) in (set, frozenset)
+        kind = CrowdFrozenSet if is_frozen else CrowdSet
+        return kind(Rows(a.cluster, watched, unseen_of(connect, a, b)))
+
+    def __and__(self, other: object) -> Crowd:
+        return self._made(self, other, all_of)
+
+    def __rand__(self, other: object) -> Crowd:
+        return self._made(other, self, all_of)
+
+    def __sub__(self, other: object) -> Crowd:
+        return self._made(self, other, lambda a, b: all_of(a, not_(b)))
+
+    def __or__(self, other: object) -> OfAllNodes:
+        if isinstance(other, CrowdSet) and other.rows.cluster.role != self.rows.cluster.role:
+            return Union(self.yielded(), other.yielded())
+        return self._made(self, other, any_of)
+
+    def __ror__(self, other: object) -> Crowd:
+        return self._made(other, self, any_of)
+
+
+class CrowdSet(CrowdFrozenSet):
+    """A set of ids."""
+
+    __slots__ = ()
+    stands_for = set
+
+    def _in_place(self, _: object) -> NoReturn:
+        refuse("this change of a set")
+
+    __ior__ = __iand__ = __isub__ = _in_place
+
+    def add(self, node: object) -> None:
+        self._become(as_set(replace(self.rows, extra=((True, node),))))
+
+    def discard(self, node: object) -> None:
+        self._become((self - Set(members_of([node]))).rows)
+
+
+class Union(OfAllNodes):
+    """A set with the nodes of several roles. The code may only look a node up."""
+
+    __slots__ = ("groups",)
+    stands_for = Collection
+
+    def __init__(self, *groups: Rows) -> None:
+        super().__init__()
+        self.groups = groups
+
+    def __or__(self, other: object) -> Union:
+        if not isinstance(other, CrowdSet):
+            refuse("this operation on sets")
+        return Union(*self.groups, other.rows)
+
+    def __ior__(self, other: object) -> NoReturn:
+        refuse("this change of a set")
+
+    def has(self, item: object) -> bool:
+        """`item in self`, without a fork."""
+        return any_of(*[rows.has_id(item) for rows in self.groups])
+
+
+class CrowdDict(Crowd):
+    """A dict from ids. The rows have its values; an extra row is a key whose value is unknown."""
+
+    __slots__ = ("of_unseen",)
+    stands_for = dict
+
+    def __init__(self, rows: Rows, of_unseen: Callable[[int], object] | None = None) -> None:
+        super().__init__(rows)
+        self.of_unseen = of_unseen
+        """Makes an arbitrary value, which the code may only read."""
+
+    def yielded(self) -> Rows:
+        """The keys."""
+        return self.rows.by_node(lambda node, _: node)
+
+    def with_values(self) -> Rows:
+        """The rows, if all are values."""
+        if self.rows.extra:
+            refuse("a value of this dict")
+        return self.rows
+
+    def watched_entries(self) -> list[tuple[Any, Case[Any]]]:
+        """For a claim about each entry."""
+        entries = zip(self.rows.cluster, self.with_values().watched, strict=True)
+        return [(node, case) for node, case in entries if case[0] is not False]
+
+    def _place(self, key: object) -> int | None:
+        places = [i for i, node in enumerate(self.rows.cluster) if key is node]
+        return next(chain(places, (i for i, n in enumerate(self.rows.cluster) if key == n)), None)
+
+    def get(self, key: Any, default: object = None) -> Any:
+        if not self.has(key):
+            return default
+        place = self._place(key)
+        if place is not None:
+            return self.with_values().watched[place][1]
+        if self.of_unseen is None:
+            refuse("to look up a node that the call does not name")
+        return self.of_unseen(resolve(key))
+
+    def __getitem__(self, key: object) -> Any:
+        found = self.get(key, _MISSING)
+        if found is _MISSING:
+            raise KeyError(key)
+        return found
+
+    def __setitem__(self, key: object, value: object) -> None:
+        place = self._place(key) if type_of(key) is int else None
+        if place is None or not self.rows.cluster.present[place]:
+            refuse("to set the value of a node that the call does not name")
+        watched = list(self.with_values().watched)
+        watched[place] = True, value
+        self._become(replace(self.rows, watched=tuple(watched)))
+
+    def keys(self) -> CrowdKeys:
+        return CrowdKeys(self, lambda node, _: node)
+
+    def values(self) -> CrowdView:
+        return CrowdView(self, lambda _, value: value)
+
+    def items(self) -> CrowdView:
+        return CrowdView(self, lambda node, value: (node, value))
+
+
+class CrowdView(Crowd):
+    """A view of a dict. As in Python, it shows later changes."""
+
+    __slots__ = ("of", "pick")
+    stands_for: ClassVar[type] = Collection
+
+    def __init__(self, of: CrowdDict, pick: Callable[[int, object], object]) -> None:
+        OfAllNodes.__init__(self)
+        self.of = of
+        self.pick = pick
+
+    @property
+    def rows(self) -> Rows:  # type: ignore[override]  # nothing sets those of a view
+        """Those of the dict."""
+        return self.of.with_values().by_node(self.pick)
+
+    def version(self) -> object:
+        """That of the dict."""
+        return self.of.rows
+
+
+class CrowdKeys(CrowdView, CrowdFrozenSet):
+    """`dict.keys()`."""
+
+    __slots__ = ()
+    stands_for = type({}.keys())
+
+
+def watched_in(values: Iterable[T]) -> list[T]:
+    """All items, or those of the watched nodes. A claim must speak of one of them at a time."""
+    found: object = values
+    if not isinstance(found, Crowd):
+        return list(values)
+    return [item for present, item in found.watched_items() if present]
+
+
+def size_of(values: Collection[object]) -> int:
+    """`len(values)`, for a claim. It counts as no quorum."""
+    found: object = values
+    return found.rows.size() if isinstance(found, Crowd) else length(values)
+
+
+def all_members(ids: tuple[int, ...]) -> tuple[int, ...]:
+    """The ids as the code gets them."""
+    return cast("Any", CrowdTuple(Rows.of_members(ids))) if isinstance(ids, Cluster) else ids

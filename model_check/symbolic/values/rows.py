@@ -1,0 +1,171 @@
+"""An item for each node of a cluster of any size. `clusters.py` has the argument."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from typing import Any, NoReturn
+
+from model_check.symbolic.values.choices import (
+    Case,
+    cases_of,
+    choice,
+    joined,
+    resolve,
+    same,
+    type_of,
+)
+from model_check.symbolic.values.clusters import Cluster, Tally, watched_members
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided, Unmergeable
+from model_check.symbolic.values.terms import Opaque, all_of, any_of, implies, not_, number
+
+
+def refuse(what: str) -> NoReturn:
+    """A use that has a model only for a fixed number of nodes."""
+    raise Undecided(f"{what} has no model for any number of nodes")
+
+
+def demand(condition: bool, otherwise: str) -> None:
+    """Refuse unless a condition holds. If it speaks of each watched node, it then holds for all."""
+    if condition is not True and now.run.may_be(not_(condition)):
+        if now.path.is_merging:
+            raise Unmergeable  # on a path of its own, more is known
+        refuse(otherwise)
+
+
+def go_through_all_nodes() -> None:
+    """Within the round for one node, no further node is watched."""
+    if now.path.is_merging:
+        raise Unmergeable
+    if now.path.is_in_a_round:
+        refuse("to go through all nodes within a loop over them")
+
+
+@dataclass(frozen=True, eq=False)
+class Rows:
+    """The content of a container at one time."""
+
+    cluster: Cluster
+    watched: tuple[Case[Any], ...]
+    """The item of each watched node."""
+    unseen: int
+    """How many of the other nodes have an item."""
+    extra: tuple[Case[Any], ...] = ()
+    """Items that belong to no node."""
+
+    @classmethod
+    def of_members(cls, cluster: Cluster) -> Rows:
+        """The id of each member."""
+        return cls(cluster, tuple(zip(cluster.present, cluster, strict=True)), cluster.unseen)
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether each unseen node is known to have an item."""
+        return self.unseen is self.cluster.unseen
+
+    def cases(self) -> list[Case[Any]]:
+        """The items that a path has."""
+        return [case for case in (*self.watched, *self.extra) if case[0] is not False]
+
+    def size(self) -> int:
+        """The number of all items."""
+        return sum(present for present, _ in self.cases()) + self.unseen
+
+    def count(self) -> int:
+        """The same, for code that may take these nodes as a quorum."""
+        if not self.is_whole:
+            go_through_all_nodes()
+            has_the_last, _ = self.watched[-1]
+            now.path.tallies.append(
+                Tally(self.cluster.role, has_the_last, self.unseen, self.size())
+            )
+        return self.size()
+
+    def some_unseen(self) -> int:
+        """The number of those unseen nodes with an item that pass some test."""
+        found = number("unseen nodes that pass")
+        now.run.define(found <= self.unseen)
+        return found
+
+    def each(
+        self, make: Callable[[Any], Any] | None, keep: Callable[[Any], Any] | None = None
+    ) -> Rows:
+        """A comprehension. For no node may its functions have an effect, or raise an error."""
+        go_through_all_nodes()
+
+        def made(item: object) -> list[object]:
+            if keep is not None and not keep(item):
+                return []
+            return [item if make is None else make(item)]
+
+        watched = tuple(_through(made, *case) for case in self.watched)
+        extra = tuple(_through(made, *case) for case in self.extra)
+        return Rows(self.cluster, watched, self.some_unseen() if keep else self.unseen, extra)
+
+    def by_node(self, make: Callable[[int, Any], object]) -> Rows:
+        """Other items for the same nodes, by a function of the proof."""
+        pairs = zip(self.cluster, self.watched, strict=True)
+        made = [(c, None if c is False else make(n, item)) for n, (c, item) in pairs]
+        return replace(self, watched=tuple(made))
+
+    def of_ids(self) -> Rows:
+        """Demand that each item is its node's id. Else an unseen item could equal a watched one."""
+        for node, (present, item) in zip(self.cluster, self.watched, strict=True):
+            is_own = present is False or (type_of(item) is int and same(node, item))
+            demand(implies(present, is_own), "a set of other values than the nodes' ids")
+        return self
+
+    def has_id(self, given: object) -> bool:
+        """For rows whose items are ids."""
+        node: Any = resolve(given)
+        if node is None:
+            return False
+        if type_of(node) is not int:
+            refuse(f"to look for a {type_of(node).__name__} among ids")
+        hidden = self.cluster.hides(node)
+        if not self.is_whole:
+            demand(not_(hidden), "to look for a node that the call does not name")
+        return any_of(hidden, *[all_of(c, _equal(node, n)) for c, n in self.cases()])
+
+
+def _equal(a: int, b: int) -> bool:
+    found = same(a, b)
+    return not now.path.knows(not_(found)) and found
+
+
+def _through(made: Callable[[object], list[object]], present: bool, item: object) -> Case[Any]:
+    outcomes = now.path.outcomes(lambda: made(item) if present else [])
+    if outcomes is None:
+        refuse("a comprehension with an effect")
+    demand(not_(outcomes.raises), "a comprehension that may raise an error")
+    cases = [(when, values[0]) for when, values in outcomes.cases if values]
+    if len(cases) < 2:
+        return cases[0] if cases else (False, None)
+    value = joined(cases)
+    if type(value) is Opaque:
+        value = choice(cases)
+        if not all(x is None or isinstance(x, tuple) for _, x in cases_of(value)):
+            refuse("a comprehension that chooses between objects")
+    return any_of(*[when for when, _ in cases]), value
+
+
+def as_set(rows: Rows) -> Rows:
+    """The same ids, each in the row of its node."""
+    cluster = rows.of_ids().cluster
+    for present, item in rows.extra:
+        is_member = type_of(item) is int and any_of(
+            *[all_of(c, n == item) for c, n in watched_members(cluster)]
+        )
+        demand(implies(present, is_member), "a set with a node that the call does not name")
+    return Rows(cluster, tuple((rows.has_id(node), node) for node in cluster), rows.unseen)
+
+
+def unseen_of(connect: Callable[[bool, bool], bool], a: Rows, b: Rows) -> int:
+    """It is exact if one set has all of the unseen nodes or none, and the result is the other."""
+    for rows, other, order in ((a, b, 1), (b, a, -1)):
+        if rows.is_whole or type(rows.unseen) is int:
+            results = [connect(*(rows.is_whole, has)[::order]) for has in (False, True)]
+            if results in ([False, True], [False, False]):
+                return other.unseen if results[1] else 0
+    return Rows.of_members(a.cluster).some_unseen()
