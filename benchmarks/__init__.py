@@ -10,7 +10,7 @@ Modules:
 - `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
 - `against_release.py`: searches with reductions, also beside an earlier release.
 - `in_turns.py`: the cores and `refine impl` beside an earlier release.
-- `code_proofs.py`: `prove impl` beside `refine impl`.
+- `code_proofs.py`: `prove impl`, whole and after a change.
 - `progress.py`: `prove raft --progress` beside `prove raft`.
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for

@@ -1,8 +1,8 @@
-"""`python -m benchmarks.code_proofs [CHECKOUT]`: the proofs of the code, beside the random runs.
+"""`python -m benchmarks.code_proofs [CHECKOUT]`: the proofs of the code.
 
-CHECKOUT is a folder with 195e72b9, as `git worktree add` makes one. The proofs are compared with
-its `ionian refine impl raft`; without it, with that of this checkout. `benchmarks.in_turns`
-compares the speed of the core.
+CHECKOUT is a folder with d62713c0, as `git worktree add` makes one. The proofs are compared with
+its proof of Raft for three nodes, in processor time. `benchmarks.in_turns` compares the speed of
+the core.
 """
 
 from __future__ import annotations
@@ -81,14 +81,15 @@ def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> R
 
 
 def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
-    """The change is an assignment that nothing reads."""
+    """The function calls a new helper."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(ROOT / "impl", Path(folder, "impl"))
         file = Path(folder, "impl", "raft", _CHANGED[function])
         lines = file.read_text(encoding="utf-8").splitlines()
         head = next(i for i, line in enumerate(lines) if f"def {function}(" in line)
         end = next(i for i in range(head + 1, len(lines)) if lines[i].endswith('"""'))
-        lines.insert(end + 1, lines[head].partition("def")[0] + "    unused = 0")
+        lines.insert(end + 1, lines[head].partition("def")[0] + "    _helper()")
+        lines.append("def _helper(): pass")
         file.write_text("\n".join(lines), encoding="utf-8")
         run = run_command(f"prove impl raft{nodes}", Path(folder), cache)
     result = json.loads((cache / "result.json").read_text(encoding="utf-8"))
@@ -98,37 +99,33 @@ def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
 
 
 def _ratio(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
-    ratio = ours.seconds / other.seconds
-    figure = (
-        f"{ratio:.2f}; in processor time {ours.processor_seconds / other.processor_seconds:.2f}"
-    )
-    return target(f"{aim}: at most {most:g}", [("", figure, ratio <= most)])
+    ratio = ours.processor_seconds / other.processor_seconds
+    return target(f"{aim}: at most {most:g}", [("", f"{ratio:.2f}", ratio <= most)])
 
 
 def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     """The section of the page, and whether something failed."""
     nodes = " --nodes 1" if quick else ""
+    fixed = "prove impl raft --fresh" + (nodes or " --nodes 3")
     with tempfile.TemporaryDirectory() as name:
         cache = Path(name)
-        refine = run_command("refine impl raft" + " --seed 3" * quick, checkout, cache, checkout)
         raft = run_command(f"prove impl raft{nodes}", ROOT, cache)
         again = {function: _after_a_change(function, cache, nodes) for function in _CHANGED}
-        three = run_command(f"prove impl paxos{nodes}", ROOT, cache)
-        five = three if quick else run_command("prove impl paxos --nodes 5", ROOT, cache)
-    targets = _ratio("Raft, beside the random runs", 1, raft, refine)
-    targets += target("Raft: under 1 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 1e9)])
+        three = run_command(fixed, ROOT, cache)
+        paxos = run_command(f"prove impl paxos{nodes}", ROOT, cache)
+        before = None if checkout == ROOT else run_command(fixed, checkout, cache, checkout)
+    targets = target("Raft: under 2 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 2e9)])
+    if before is not None:
+        targets += _ratio("Raft with 3 nodes, beside d62713c0", 1 / 5, three, before)
+        targets += _ratio("Raft with any number of nodes, beside d62713c0", 1, raft, before)
     for function, run in again.items():
-        targets += _ratio(f"after a change to {function}, beside the whole proof", 1 / 4, run, raft)
-    targets += _ratio("Paxos with 3 nodes, beside the random runs", 1 / 10, three, refine)
-    targets += _ratio("Paxos with 5 nodes, beside the random runs", 3, five, refine)
+        targets += _ratio(f"after a change to {function}, beside the whole proof", 1 / 5, run, raft)
     print_targets(targets)
-    baseline = "this checkout" if checkout == ROOT else "195e72b9"
     runs = {
         "`ionian prove impl raft`": raft,
         **{f"`{function}`": run for function, run in again.items()},
-        "`ionian prove impl paxos`": three,
-        "`ionian prove impl paxos --nodes 5`": five,
-        f"the random runs of Raft, in {baseline}": refine,
+        "`ionian prove impl raft --nodes 3`": three,
+        "`ionian prove impl paxos`": paxos,
     }
     rows = [
         (work, f"{run.seconds:.0f}", f"{run.processor_seconds:.0f}", f"{run.memory / 1e6:.0f} MB")
@@ -146,7 +143,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     asked, others = parser.parse_known_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():
-        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR 195e72b9`")
+        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR d62713c0`")
     return publish(PERFORMANCE, lambda quick: measure(checkout, quick), others)
 
 

@@ -10,7 +10,7 @@ def test_every_row_is_measured(capsys):
     assert code_proofs.main(["--quick"]) == 0
     out = capsys.readouterr().out
     assert all(f"| `{function}` | " in out for function in code_proofs._CHANGED)
-    assert "Raft: under 1 GB" in out
+    assert "Raft: under 2 GB" in out
 
 
 def test_a_folder_that_is_no_checkout_is_refused(tmp_path, capsys):

@@ -38,7 +38,7 @@ class Crowd(OfAllNodes):
     """What all these containers share."""
 
     __slots__ = ("rows",)
-    parts = ("rows",)
+    parts: ClassVar[tuple[str, ...]] = ("rows",)
 
     def __init__(self, rows: Rows) -> None:
         super().__init__()
@@ -325,7 +325,7 @@ class CrowdKeys(CrowdView, CrowdFrozenSet):
     """`dict.keys()`."""
 
     __slots__ = ()
-    stands_for = type({}.keys())
+    stands_for: ClassVar[type] = type({}.keys())
 
 
 def watched_in(values: Iterable[T]) -> list[T]:
