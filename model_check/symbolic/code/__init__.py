@@ -4,8 +4,8 @@ No object can answer for `is`, `len`, `type` or a loop. So during a proof, each 
 rewritten body that asks `hooks.py` for these. The classes and the modules stay the real ones.
 
 - `live.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
-- `rewriting.py` and `blocks.py` change a body. `calls.py` has the built-ins that it may call.
-  `crowd_calls.py` has them for any number of nodes.
+- `rewriting.py`, `syntax.py` and `blocks.py` change a body. `calls.py` has the built-ins that it
+  may call. `crowd_calls.py` has them for any number of nodes.
 - `loops.py` has the rules for loops without a bound. `merging.py`, `joins.py` and `blending.py`
   save paths.
 - `admission.py` lists the classes and constants that the code may have. `attributes.py` hides the

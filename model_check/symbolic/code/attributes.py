@@ -21,6 +21,7 @@ _MODELS = (Choice, Deque, Outbox, Range, Share, Stream, Keys, OpenDict, Set, Vie
 _CROWDS = (CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union)
 _OTHERS = (Bool, Bytes, Int, Text, logging.getLogger())
 GUARDED = {"args", *[name for each in (*_MODELS, *_CROWDS, *_OTHERS) for name in dir(each)]}
+GUARDED -= LOGGING.keys()
 """Rewritten code asks `attribute` for these names. No model has any other."""
 
 

@@ -19,7 +19,7 @@ from typing import Any, cast, get_args
 
 from model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
-from model_check.symbolic.code.texts import LOGGING, is_plain, text_of
+from model_check.symbolic.code.texts import LOGGING, get_logger, is_plain, text_of
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
 from model_check.symbolic.values.choices import resolve, truth, type_of
@@ -415,7 +415,7 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (hasattr, lambda thing, name: looked_up(thing, name, looked_up) is not looked_up),
     (setattr, _setattr),
     (object.__setattr__, _set_frozen),
-    (logging.getLogger, _natively(logging.getLogger)),
+    (logging.getLogger, get_logger),
     (operator.countOf, _count),
     (itertools.accumulate, _accumulate),
 ]

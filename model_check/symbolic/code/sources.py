@@ -13,7 +13,8 @@ from types import CodeType
 
 from model_check.symbolic.code import hooks
 from model_check.symbolic.code.blocks import Block, mark_blocks
-from model_check.symbolic.code.rewriting import HOOKS, Rewriter
+from model_check.symbolic.code.rewriting import Rewriter
+from model_check.symbolic.code.syntax import HOOKS
 from model_check.symbolic.values.signals import Undecided
 from spec.language.errors import short_path
 

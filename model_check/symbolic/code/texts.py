@@ -7,6 +7,7 @@ import enum
 import logging
 import re
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any, cast
 
 from model_check.symbolic.code.admission import is_own
@@ -86,8 +87,15 @@ def _shown_in(value: Any) -> Iterable[object]:
 def _only_terms(items: list[object]) -> list[object]:
     """It is unknown how often these items are shown. So that must have no effect, and no error."""
     for item in items:
-        if not (is_plain(item) or isinstance(item, Term)) and _may_raise(item, repr) is not False:
-            raise Undecided("the text of an item of a container may raise an error")
+        if is_plain(item) or isinstance(item, Term):
+            continue
+        with suppress(Exception):
+            if now.path.is_merging:  # an effect ends the merge
+                text_of(item)
+                continue
+            if _may_raise(item, repr) is False:
+                continue
+        raise Undecided("the text of an item of a container may raise an error")
     return []
 
 
@@ -159,6 +167,11 @@ def _is_enabled(level: int, /) -> bool:
     found = flag("a level is logged")
     now.run.approximate()
     return found
+
+
+def get_logger(name: Any = None) -> logging.Logger:
+    """All loggers have the same model. So one serves for each name with a symbolic id in it."""
+    return logging.getLogger(__name__ if type(name) is Text else name)
 
 
 LOGGING: dict[str, Callable[..., object]] = {

@@ -51,7 +51,7 @@ IN_LARGE_CLUSTERS = [
         "p.match_index += len(self.followers) > 30",
         "changes a Progress.match_index",
     ),
-    ("tick, leading", "raft.core", "p.active = False", "break", "to leave a loop"),
+    ("tick, leading", "raft.core", "p.active = False", "return", "to leave a loop"),
     (
         "tick, leading",
         "raft.core",

@@ -276,6 +276,12 @@ ON_ONE_WAY = [
 ]
 WITH_THE_CALLER = [
     Mistake(
+        "a node starts from a compacted log without its snapshot",
+        Edit("raft.state", "raise StorageError(SNAPSHOT_IS_MISSING)", "pass"),
+        "start",
+        "commit index is the spec's",
+    ),
+    Mistake(
         "a message holds the caller's list",
         Edit("raft.core", "self.leader, list(commands)", "self.leader, commands"),
         "propose, not leading",

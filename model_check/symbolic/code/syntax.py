@@ -1,0 +1,94 @@
+"""Builds the pieces of a rewritten function, and answers questions about its syntax."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterable
+
+HOOKS = "<the hooks of the proof>"
+"""A constant in the rewritten code. The module `hooks` takes its place after compiling."""
+
+
+def hook(name: str, *arguments: ast.expr | str | None) -> ast.expr:
+    """A call of a function in `hooks.py`."""
+    given = [a if isinstance(a, ast.expr) else ast.Constant(a) for a in arguments]
+    return ast.Call(ast.Attribute(ast.Constant(HOOKS), name, ast.Load()), given, [])
+
+
+def arguments(names: Iterable[str]) -> ast.arguments:
+    """Positional parameters."""
+    return ast.arguments([], [ast.arg(name) for name in names], None, [], [], None, [])
+
+
+def later(body: ast.expr, *names: str) -> ast.expr:
+    """A lambda."""
+    return ast.Lambda(arguments(names), body)
+
+
+def load(name: str) -> ast.expr:
+    """`name`."""
+    return ast.Name(name, ast.Load())
+
+
+def assign(name: str, value: ast.expr) -> ast.stmt:
+    """`name = value`."""
+    return ast.Assign([ast.Name(name, ast.Store())], value)
+
+
+def bind(name: str, value: ast.expr) -> ast.expr:
+    """`name := value`."""
+    return ast.NamedExpr(ast.Name(name, ast.Store()), value)
+
+
+def has(kinds: type | tuple[type, ...], *nodes: ast.AST) -> bool:
+    """Whether a node of these kinds stands within some nodes."""
+    return any(isinstance(inner, kinds) for node in nodes for inner in ast.walk(node))
+
+
+def needs_its_frame(*nodes: ast.AST) -> bool:
+    """Whether an expression would mean something else within a lambda."""
+    names = {n.id for node in nodes for n in ast.walk(node) if isinstance(n, ast.Name)}
+    return "super" in names or has((ast.NamedExpr, ast.Yield), *nodes)
+
+
+def assigned(*nodes: ast.AST) -> list[str]:
+    """The local names that statements may assign."""
+    found: set[str] = set()
+    for node in nodes:
+        if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load):
+            found.add(node.id)
+        elif (
+            isinstance(node, ast.FunctionDef | ast.ExceptHandler | ast.MatchAs | ast.MatchStar)
+            and node.name
+        ):
+            found.add(node.name)
+        is_own_scope = isinstance(node, ast.FunctionDef | ast.Lambda)
+        children = [] if is_own_scope else list(ast.iter_child_nodes(node))
+        if isinstance(node, ast.comprehension):
+            children.remove(node.target)
+        found.update(assigned(*children))
+    return sorted(found)
+
+
+def read_later(*nodes: ast.AST) -> set[str]:
+    """The names that a closure within these nodes may read."""
+    found: set[str] = set()
+    for inner in (inner for node in nodes for inner in ast.walk(node)):
+        if isinstance(inner, ast.Lambda | ast.FunctionDef | ast.GeneratorExp):
+            read = {name.id for name in ast.walk(inner) if isinstance(name, ast.Name)}
+            loops = getattr(inner, "generators", ())
+            found |= read - {*assigned(*[loop.target for loop in loops])}
+    return found
+
+
+def pattern_hook(name: str, *arguments: ast.expr) -> ast.expr:
+    """A call of a function in `patterns.py`."""
+    module = ast.Attribute(ast.Constant(HOOKS), "patterns", ast.Load())
+    return ast.Call(ast.Attribute(module, name, ast.Load()), list(arguments), [])
+
+
+def names_in(target: ast.expr) -> list[str] | None:
+    """The names of a target such as `x` or `x, y`. None for any other."""
+    parts = target.elts if isinstance(target, ast.Tuple) else [target]
+    names = [part.id for part in parts if isinstance(part, ast.Name)]
+    return names if len(set(names)) == len(parts) else None
