@@ -122,7 +122,7 @@ SCOPE = Scope(
             "The random runs find these.",
         ),
         Limit("flow control", "A node that ignores `max_inflight` is safe."),
-        Limit("tracers", "The node has none.", "Raft(tracer) Tracer* TraceLines*"),
+        Limit("tracers", "The node has none.", "Raft(tracer) TraceLines*"),
         Limit(
             "the runtime",
             "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",

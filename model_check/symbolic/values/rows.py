@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any, NoReturn
 
@@ -29,8 +30,6 @@ def refuse(what: str) -> NoReturn:
 def demand(condition: bool, otherwise: str) -> None:
     """Refuse unless a condition holds. If it speaks of each watched node, it then holds for all."""
     if condition is not True and now.run.may_be(not_(condition)):
-        if now.path.is_merging:
-            raise Unmergeable  # on a path of its own, more is known
         refuse(otherwise)
 
 
@@ -138,7 +137,10 @@ def _through(made: Callable[[object], list[object]], present: bool, item: object
     outcomes = now.path.outcomes(lambda: made(item) if present else [])
     if outcomes is None:
         refuse("a comprehension with an effect")
-    demand(not_(outcomes.raises), "a comprehension that may raise an error")
+    if outcomes.raises:
+        with suppress(Exception):
+            made(item)  # if it has no model, this says why
+        refuse("a comprehension that may raise an error")
     cases = [(when, values[0]) for when, values in outcomes.cases if values]
     if len(cases) < 2:
         return cases[0] if cases else (False, None)

@@ -97,7 +97,8 @@ def test_the_watched_nodes_alone_prove_nothing(call, module, old, new, reason, m
     with edited(Edit(module, old, new)):
         proof = prove_calls(module.split(".")[0], call, nodes=ANY_SIZE)
     assert proof.verdict == "inconclusive"
-    assert reason in next(iter(proof.doubts)).reason
+    found = next(iter(proof.doubts)).reason
+    assert reason in found
 
 
 @pytest.mark.parametrize("nodes", [2, 4])
