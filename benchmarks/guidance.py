@@ -51,8 +51,7 @@ PAGE = """\
 `python -m benchmarks.guidance`. {machine}
 
 A search has {seconds:g} s to find a planted mistake, with {nodes} nodes. {answer}
-So few searches cannot show a small difference. `ionian refine impl` uses all three ways.
-For Single-Decree Paxos, it uses only plain randomness, which does best there.
+So few searches cannot show a small difference. `ionian refine impl` makes no guided runs.
 """
 
 

@@ -7,7 +7,7 @@ installed command needs it.
 
 `campaign.py` goes through the seeds. Three folders do its three jobs, for any protocol:
 
-- `making/` makes runs: random, guided and scripted ones.
+- `making/` makes runs: random and scripted ones.
 - `judging/` judges each event by the spec, and each cluster by whether it serves its clients.
 - `explaining/` shortens a run that fails, and says why it fails.
 

@@ -33,11 +33,13 @@ IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PA
 """The implementations that can be checked, by their names on the command line."""
 
 
-def find_implementation(name: str) -> Runs:
+def find_implementation(name: str, progress: bool = False) -> Runs:
     """One of Ionian's implementations, or a user's Raft:
     `module:function` or `path/to/file.py:function`, the function that makes a node.
+
+    `progress` asks for the judge of progress, which Ionian's implementations always get.
     """
-    return runs_of(name) if ":" in name else IMPLEMENTATIONS[name]
+    return runs_of(name, progress) if ":" in name else IMPLEMENTATIONS[name]
 
 
 SEEDS = 28
@@ -168,6 +170,8 @@ class Campaign(Judged):
             yield from not_covered("skipped", f"clocks beyond {subject.clock_bound}", "lost disks")
         if subject.make_node:
             yield from not_covered("skipped", "reads", "crashes within a write")
+        if subject.make_node and not subject.strained_runs:
+            yield from not_covered("skipped", "links that stay cut (add --progress)")
         if not subject.proof:
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")

@@ -12,5 +12,6 @@ Also in this folder:
 - `host/`: a node with its disk and its state machine, driven by events.
 - `runtime/`: `Replica`, which runs a host of Raft on real disks and sockets.
 - `simulation/`: simulated clusters with faults and clients.
+- `progress/`: what a cluster promises about progress, and its judge.
 - `latency/`: how long writes and reads take there.
 """

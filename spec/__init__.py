@@ -27,6 +27,7 @@ Also in this folder:
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
 - `pre_vote.py`: the switch of `raft` for PreVote and the entry that opens a term.
 - `elections.py`, `proposers.py`: liveness of Raft and of Paxos.
+- `candidates.py`: who must stand for election while the members change; checked, not proved.
 - `comparison.py`: how replicas compare what their commands did; checked, not proved.
 - `former_names.py`: what earlier releases called some lemmas and variables.
 - `language/`: the spec language.

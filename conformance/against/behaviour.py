@@ -191,6 +191,6 @@ class _WatchedRuns(Runs):
 
 def _log_length(host: Host) -> int:
     """On its disk, with compacted entries. Single-Decree Paxos has no log."""
-    if type(host) is RaftHost:
+    if isinstance(host, RaftHost):
         return host.disk.storage.last_index()
-    return host.disk.storage.log.last_slot if type(host) is MultiPaxosHost else 0
+    return host.disk.storage.log.last_slot if isinstance(host, MultiPaxosHost) else 0

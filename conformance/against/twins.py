@@ -14,6 +14,7 @@ from conformance.against.renames import Renames
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Play
+from conformance.making.lax import Advance, relaxed
 from conformance.making.limits import numbers_of_limits, set_limit
 from conformance.making.quorums import Weighted
 from impl.host import events
@@ -52,6 +53,7 @@ class OldCode:
             if isinstance(kind, type) and self.old_name(name) in theirs
         }
         """The old class for each kind of event."""
+        self.events[Advance] = Advance
         self._simulated = copy.module("impl.simulation.cluster").Cluster
         self._quorums = copy.module("impl.paxos.quorums")
         self.limits = self._match_limits(package)
@@ -88,6 +90,7 @@ class OldCode:
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._quorums)
         settings.pop("traced", None)  # a tracer must change no output
+        is_lax = settings.pop("lax", False)
         spares = {}
         if "spares" in settings:
             spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
@@ -96,7 +99,7 @@ class OldCode:
         voters = len(ids) - sum(spares.values())
         cluster = with_ids(play.make.protocol, voters, settings, **spares)
         found: Mapping[int, Host] = cluster.hosts(play.seed, machine)
-        return found
+        return relaxed(found, play.seed) if is_lax else found
 
 
 class Twins:

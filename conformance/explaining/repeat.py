@@ -29,7 +29,8 @@ MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""
 WRITES = ("begin", "finish")
 _OFFERS = ("offer", "offer_snapshot")
-_BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", "disconnect", *_OFFERS)
+_CONNECTIONS = ("disconnect", "keep_connection")
+_BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", *_CONNECTIONS, *_OFFERS)
 """The methods of ScriptedCluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]

@@ -105,7 +105,7 @@ class _Search:
         self._events = self._gained_at = 0
         self._brisk = {
             **play.make.brisk,
-            **{name: play.settings[name] for name in play.make.needed},
+            **{name: value for name, value in play.settings.items() if name in play.make.needed},
         }
 
     def go(self) -> None:

@@ -22,7 +22,8 @@ when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi
 
 **Progress** (`progress.py`). At the end of most runs, the faults stop, except a few. A cluster that
 then does not serve its clients is stuck. This test stands in for liveness properties.
-`driven.py` lists what it needs of a cluster.
+The judge is that of `impl/progress`. `world.py` has the faults, `subject.py` lets time pass in
+them, and `driven.py` lists what that needs of a cluster.
 
 What is found is a record of `violation.py`. `describe.py` puts events in words, `views.py` nodes.
 """

@@ -7,8 +7,8 @@ Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
 - a run in which anything may happen at any time (`chaos.py`), the situations too.
 - brief runs of the same kind, after which a bare majority must commit one command.
 - a run of `impl/simulation`, in virtual time and with faults.
-- for every third seed, runs of large actions such as whole elections, which the spec guides to
-  rare states (`schedules.py`).
+- runs in which leaders are cut off, and all but a quorum then stays broken (`strains.py`).
+- runs with optional features, of large actions such as whole elections (`schedules.py`).
 - for Raft, runs along behaviours that the explorer has found (`raft/routes/`), and runs in which
   the members change or the clocks of leases drift. In some of these, leaders follow each other
   quickly (`successions.py`).
@@ -16,6 +16,7 @@ Each seed gives several runs (`runs.py`), in a cluster of 1 to 7 nodes:
   (`raft/rivalries.py`), and runs in which a crash interrupts a change (`raft/interruptions.py`).
 
 In random runs of Raft, old messages of every kind arrive again much later (`echoes.py`).
+Some runs have callers and storages that use all their freedoms (`lax.py`).
 
 Each run has other settings and another mix of events (`swarm.py`), and some have other quorums
 (`quorums.py`). Limits that stand in the code, such as the most entries in one batch, become small

@@ -14,6 +14,8 @@ from unittest.mock import patch
 
 from conformance.judging.describe import comment_on_event, describe_event, describe_message
 from conformance.judging.progress import PATIENCE, Stuck, World, demand_progress, draw_world
+from conformance.judging.subject import RunSubject
+from conformance.making.lax import Advance, LaxCaller, relaxed
 from conformance.making.limits import limits_restored, set_limit
 from impl.host import events
 from impl.host.host import CommandLog, Host, LogHost
@@ -36,7 +38,7 @@ class ScriptedCluster:
     Args:
         nodes: the number of nodes.
         seed: of the nodes' random choices, such as election timeouts.
-        settings: of the implementation's Config.
+        settings: of the implementation's Config. With `lax`, the callers are those of `lax.py`.
     """
 
     protocol: ClassVar[str]
@@ -65,7 +67,11 @@ class ScriptedCluster:
     hurried: ClassVar[bool] = False
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
-        self.hosts: Mapping[int, Host] = self._make_hosts(nodes, seed, settings)
+        config = dict(settings)
+        self._is_lax: bool = config.pop("lax", False)
+        self.hosts: Mapping[int, Host] = self._make_hosts(nodes, seed, config)
+        if self._is_lax:
+            self.hosts = relaxed(self.hosts, seed)
         self.checker: Any = _ignore if self.hurried else self.checker_class(self.hosts)
         for host in self.hosts.values():
             host.observer = self._observe
@@ -194,8 +200,16 @@ class ScriptedCluster:
         """The node hands out a Ready and starts to write it to disk."""
         if self.hosts[n].has_work() and n not in self.writing:
             self._note("begin", n)
-            self.writing.add(n)
-            self._handle(events.BeginWrite(n))
+            if not self._is_lax or self._has_work_after_advance(n):
+                self.writing.add(n)
+                self._handle(events.BeginWrite(n))
+
+    def _has_work_after_advance(self, n: int) -> bool:
+        """A lax caller may first have to confirm its last Ready."""
+        host = self.hosts[n]
+        if isinstance(host, LaxCaller) and host.owes_advance:
+            self._handle(Advance(n))
+        return host.has_work()
 
     def finish(self, n: int) -> None:
         """The disk write has finished."""
@@ -325,11 +339,15 @@ class ScriptedCluster:
             self._note("recover", world)
             raise
 
+    def subject(self) -> RunSubject:
+        """The cluster as the judge of progress sees it."""
+        return RunSubject(self)
+
     def _draw_world(self, random: Random) -> World:
         return draw_world(random, self)
 
     def _serves(self, world: World) -> bool:
-        demand_progress(self, world)
+        demand_progress(self, world, self._seed)
         return True
 
     def _send(self, sent: list[Any]) -> None:

@@ -12,7 +12,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from conformance.judging.checker import RefinementChecker
-from conformance.judging.progress import World, bare_majority, draw_world
+from conformance.judging.progress import World, bare_majority, draw_strain, draw_world
 from conformance.judging.violation import BrokenDuty
 from conformance.making.chaos import Chaos, Recorder, Situation
 from conformance.making.cluster import Play, ScriptedCluster
@@ -21,6 +21,7 @@ from conformance.making.outcome import Failure, Outcome
 from conformance.making.quorums import draw_quorums
 from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle
+from conformance.making.strains import strand_leaders
 from conformance.making.successions import IMPATIENT, Successions
 from impl.host.events import Event
 from impl.simulation.cluster import SimulatedCluster
@@ -44,6 +45,7 @@ _BRIEF_EVENTS = 1_000
 GUIDED, SCRIPTED, UNDECIDED = "guided runs", "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
 ROUTED = "runs from the explorer"
+STRAINED = "runs with lasting faults"
 _AFTER_A_ROUTE = 10
 """The number of random actions at the end of a route."""
 _FEATURED = 12
@@ -97,7 +99,7 @@ class Runs:
         situations: Events that belong together. They happen in random runs, and in short runs of
             their own.
         weighted: Whether the implementation accepts other quorum systems than majorities.
-        guided_runs: The number of runs in a guided search.
+        guided_runs: The number of runs in a guided search. No shipped implementation has any.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
         beliefs: What the checker compares if the nodes show it.
@@ -111,6 +113,8 @@ class Runs:
         clock_bound: The setting that says how wrong the clocks of leases may be.
         featured_runs: The number of runs of a seed with optional features. In half as many further
             ones, leaders follow each other quickly.
+        strained_runs: The number of runs of a seed whose faults never end.
+        has_lax_callers: Whether a third of the random runs have the setting `lax`.
     """
 
     cluster: type[ScriptedCluster]
@@ -121,7 +125,7 @@ class Runs:
     workload: Workload = Workload()
     situations: Sequence[Situation] = ()
     weighted: bool = False
-    guided_runs: int = 80
+    guided_runs: int = 0
     make_node: str = ""
     routes: Sequence[Route] = ()
     beliefs: Sequence[str] = ()
@@ -134,6 +138,8 @@ class Runs:
     interruption: Callable[[Any, Random], None] | None = None
     clock_bound: str = "max_drift"
     featured_runs: int = _FEATURED
+    strained_runs: int = 0
+    has_lax_callers: bool = False
 
     @property
     def name(self) -> str:
@@ -182,6 +188,8 @@ class Runs:
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
                 yield self.routed(number, seed, nodes)
         yield self.chaos(seed, nodes)
+        if nodes > 2:
+            yield from (self.strained(number, seed, nodes) for number in range(self.strained_runs))
         if self.rivalry is not None and nodes > 2:
             count = _RIVALRIES if nodes >= 5 else 2
             yield from (self.rivalries(number, seed, nodes) for number in range(count))
@@ -216,6 +224,11 @@ class Runs:
         settings = self.draw_settings(random)
         quorums = draw_quorums(random, nodes) if self.weighted else None
         return settings if quorums is None else {**settings, "quorums": quorums}
+
+    def _caller(self, name: str) -> dict[str, bool]:
+        """The setting for the callers of the run with this name."""
+        is_lax = self.has_lax_callers and Random(f"callers of {name}").random() < 1 / 3
+        return {"lax": True} if is_lax else {}
 
     def cluster_for(self, scenario: Scenario, nodes: int) -> ScriptedCluster:
         """A new cluster with the settings of a scenario."""
@@ -264,7 +277,7 @@ class Runs:
         situation. The name seeds the choices.
         """
         random = Random(name)
-        cluster = self._start(nodes, seed, **self._settings(random, nodes))
+        cluster = self._start(nodes, seed, **self._settings(random, nodes), **self._caller(name))
         chaos = Chaos(cluster, random, self.situations)
 
         def go() -> None:
@@ -314,6 +327,7 @@ class Runs:
         assert self.draw_features is not None, "the implementation has optional features"
         random = Random(f"features {number} of {seed}")
         settings = self._settings(random, nodes) | self.draw_features(random, nodes)
+        settings |= self._caller(f"features {number} of {seed}")
         cluster = self._start(nodes, random.randrange(1000), **settings)
         chaos = Chaos(cluster, random, self.situations)
         guide = Guide(self.cluster, nodes, random, cluster.optional_events() | _MORE_ACTIONS)
@@ -342,8 +356,32 @@ class Runs:
         settings |= self.draw_features(random, nodes)
         if "spares" in settings:  # the first voters must be able to lose their leader
             settings["spares"] = min(settings["spares"], nodes - 3)
+        settings |= self._caller(f"successions {number} of {seed}")
         cluster = self._start(nodes, random.randrange(1000), **settings)
         return self._followed(Successions(cluster, random).play, cluster.checker, cluster.play)
+
+    def strained(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run with the default defences, in which all but a quorum stays broken."""
+        name = f"strain {number} of {seed}"
+        random = Random(name)
+        if self.draw_features is None:
+            settings = self._settings(random, nodes)
+        else:
+            settings = IMPATIENT | self._caller(name)
+            settings |= self.draw_features(random, nodes) if number % 3 != 2 else {}
+        if "spares" in settings:  # the first voters must be able to lose one
+            settings["spares"] = random.randint(nodes > 3, nodes - 3)
+        cluster = self._start(nodes, random.randrange(1000), **settings)
+        covered = Counter([STRAINED])
+
+        def go() -> None:
+            strand_leaders(cluster, random)
+            world = draw_strain(random, cluster)
+            if number % 2 == 1:  # most hard starts show in the first command, which is cheap
+                world = replace(world, brief=True, same_members=True)
+            covered[UNDECIDED] += not cluster.recover(world)
+
+        return self._followed(go, cluster.checker, cluster.play, covered)
 
     def rivalries(self, number: int, seed: int, nodes: int) -> Outcome:
         """A short run in which leaders replace each other's entries, while one disk is slow."""
@@ -353,6 +391,7 @@ class Runs:
         settings = self._settings(random, nodes) | IMPATIENT
         if random.random() < 0.7:  # bursts and quick elections need the defaults, and no defences
             settings = {**self.scenario_settings}
+        settings |= self._caller(f"rivalry {number} of {seed}")
         cluster = self._start(nodes, random.randrange(1000), **settings)
 
         def go() -> None:

@@ -12,6 +12,7 @@ checker demands more of a node:
 - *No command is chosen more often than it was sent.*
 - *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
+- *Election timers and CheckQuorum keep their bounds* (`timers.py`).
 
 In the spec a promise is one message for each slot of the scope, so a run starts with few slots.
 When they are used up, its steps are taken again with twice as many. Slots are independent, so the
@@ -29,6 +30,7 @@ from conformance.judging.reads import Reads
 from conformance.judging.violation import sent_before_written
 from conformance.multi_paxos.leases import Leases
 from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
+from conformance.multi_paxos.timers import ElectionTimer
 from conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from conformance.paxos.translation import Translation
 from impl.host import events
@@ -77,6 +79,8 @@ class Checker(PaxosChecker):
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
         self._times_chosen: Counter[Value] = Counter()
+        self._shown: set[str] = set()
+        self._timers: dict[int, ElectionTimer] = {}
 
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
@@ -97,6 +101,22 @@ class Checker(PaxosChecker):
                 self.arrived.update(forwarded.commands)
         if self._leases is not None:
             self._leases.follow(event, self._chosen)
+        self._follow_timer(event)
+
+    def covered(self) -> set[str]:
+        """Whether the nodes have shown their timers."""
+        return self._shown
+
+    def _follow_timer(self, event: events.Event) -> None:
+        n, host = event.host, self.hosts[event.host]
+        if host.node is None:
+            self._timers.pop(n, None)
+            return
+        if n not in self._timers:
+            self._timers[n] = ElectionTimer(host.config, host.node, self._shown)
+        self._timers[n].observe(event)
+        if type(event) is events.BeginWrite:
+            self._timers[n].hands_out(has_votes=bool(self._writing[n]))
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""

@@ -6,10 +6,29 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
+from conformance.judging.subject import RunSubject
 from conformance.making import cluster
 from conformance.multi_paxos.checker import Checker
 from impl.host import events
 from impl.multi_paxos import ProposalRefused
+from impl.progress.promise import Promise
+
+_ROOM = 1_000
+"""Steady writes need so many open slots. They fill them while a leader waits for its lease."""
+
+
+class _Subject(RunSubject):
+    def _promise(self) -> Promise:
+        return Promise(
+            self.config.election_ticks,
+            self.cluster.patience,
+            bears_cuts=self.config.check_quorum,
+            forwards=self.config.forward_proposals,
+            reads_by_quorum=True,
+        )
+
+    def _has_room(self) -> bool:
+        return bool(min(self.config.max_open_slots, self.config.max_batch_bytes) >= _ROOM)
 
 
 class MultiPaxosCluster(cluster.ScriptedCluster):
@@ -22,7 +41,11 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     protocol = "multi-paxos"
     checker_class = Checker
     refusals = (ProposalRefused,)
-    brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "heartbeat_ticks": 1}
+    brisk: ClassVar[Mapping[str, Any]] = {
+        "election_ticks": 2,
+        "heartbeat_ticks": 1,
+        "check_quorum": False,
+    }
     weights: ClassVar[Mapping[str, float]] = {
         **cluster.ScriptedCluster.weights,
         "read": 2,
@@ -47,6 +70,10 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     def optional_events(self) -> dict[str, float]:
         """Faults of clocks, and more reads."""
         return {"disturb_clock": 5, "read": 6} if self._lease_ticks else {}
+
+    def subject(self) -> RunSubject:
+        """The cluster as the judge of progress sees it."""
+        return _Subject(self)
 
     def pause(self, ticks: float) -> None:
         """Time passes, but no node notices it: all timers are late."""

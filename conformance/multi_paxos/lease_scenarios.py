@@ -15,7 +15,11 @@ _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR
 """After so many ticks, a lease has ended on every clock."""
 _leased = with_settings(
-    election_ticks=3, heartbeat_ticks=1, lease_ticks=_LEASE, max_clock_error=_ERROR
+    check_quorum=False,
+    election_ticks=3,
+    heartbeat_ticks=1,
+    lease_ticks=_LEASE,
+    max_clock_error=_ERROR,
 )
 
 

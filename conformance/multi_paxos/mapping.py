@@ -43,11 +43,11 @@ class CheckedNode(Protocol):
 
     @property
     def config(self) -> Any:
-        """The node's Config: `lease_ticks`, and `quorums` if they are not majorities."""
+        """The node's Config: its timeouts, `check_quorum`, `lease_ticks` and `quorums`."""
 
     @property
     def node(self) -> Any:
-        """With leases: the node's `role`, `max_bal` and `commit_index`. None while it is down."""
+        """Its `role` and `max_bal`; with leases, also `commit_index`. None while it is down."""
 
     @property
     def max_clock_error(self) -> float:

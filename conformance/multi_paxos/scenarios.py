@@ -16,10 +16,11 @@ from conformance.making.situations import SITUATIONS, pass_time, reboot, tell
 from conformance.multi_paxos.cluster import MultiPaxosCluster
 from conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from conformance.multi_paxos.moves import MOST_TICKS, ask, lead
+from conformance.multi_paxos.timers import RESTARTS
 from spec.multi_paxos import MultiPaxos
 
-SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2}
-"""Short election timeouts."""
+SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}
+"""Short election timeouts, and any candidate gets promises."""
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
@@ -277,6 +278,7 @@ def draw_settings(random: Random) -> dict[str, Any]:
         "max_batch_bytes": random.choice([1, 24, 1000]),
         "max_open_slots": random.choice([2, 8, 1000]),
         "forward_proposals": random.random() < 0.8,
+        "check_quorum": random.random() < 0.4,
     }
 
 
@@ -290,6 +292,9 @@ RUNS = Runs(
     weighted=True,
     draw_features=draw_leases,
     featured_runs=6,
+    strained_runs=10,
+    has_lax_callers=True,
+    optional_checks={RESTARTS: f"{RESTARTS}, which no node showed in `_elapsed`"},
     clock_bound="max_clock_error",
 )
 """How `impl/multi_paxos` is run."""

@@ -7,12 +7,13 @@ from random import Random
 from typing import Any, ClassVar
 
 from conformance.judging.describe import node_names
-from conformance.judging.progress import Stuck, World
+from conformance.judging.progress import Stuck, World, draw_world
 from conformance.making import cluster
 from conformance.own_raft.checker import Checker
 from conformance.own_raft.host import ConnectionChanged, Host
 from conformance.own_raft.loading import load
 from conformance.own_raft.node import ConnectedNode
+from conformance.own_raft.subject import Flooded, OwnSubject
 from model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
@@ -41,12 +42,13 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         seed: of Python's own `random`, which the nodes may use.
         settings: `make_node` names the function that makes a node: `module:function` or
             `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
-            restarts does not hide all others.
+            restarts does not hide all others. With `progress=True`, the judge of `impl/progress`
+            takes the place of the milder one here.
     """
 
     protocol = "your-raft"
     checker_class = Checker
-    needed = ("make_node",)
+    needed = ("make_node", "progress")
     weights: ClassVar[Mapping[str, float]] = {
         "message": 60,
         "tick": 20,
@@ -125,6 +127,16 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             self._note("connect", n)
             self._connect(n)
 
+    def keep_connection(self, n: int, peer: int, up: bool) -> None:
+        """Connect two nodes that rely on connections, or part them."""
+        if self.connected is not None and self._is_connected(n, peer) is not up:
+            self._note("keep_connection", n, peer, up)
+            self._change_connection(n, peer, up=up)
+
+    def subject(self) -> OwnSubject:
+        """The cluster as the judge of progress sees it."""
+        return OwnSubject(self, self._patience(), _MOST_EVENTS)
+
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every message arrives."""
         for n in self.hosts:
@@ -133,6 +145,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def _draw_world(self, random: Random) -> World:
         """A minority may stay down."""
+        if self._settings.get("progress"):
+            return draw_world(random, self)
         return World(
             down=tuple(
                 sorted(random.sample([*self.hosts], random.randint(0, (len(self.hosts) - 1) // 2)))
@@ -140,6 +154,11 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         )
 
     def _serves(self, world: World) -> bool:
+        if self._settings.get("progress"):
+            try:
+                return super()._serves(world)
+            except Flooded:
+                return False
         # A shortened run may have fewer nodes.
         down = world.down if 2 * len(world.down) < len(self.hosts) else ()
         return (not down or self._commits(down)) and self._commits(())
@@ -153,9 +172,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             (self.crash if n in down else self.restart)(n)
         late = up = {n: host for n, host in self.hosts.items() if host.node is not None}
         start, new = self.calls, b"after request %d: " % self.requests
-        patience = min(self.patience, _PATIENCE) + _CATCHING_UP * max(
-            len(host.log()) for host in up.values()
-        )
+        patience = self._patience()
         for number in range(patience):
             for n in up:
                 self.tick(n)
@@ -174,6 +191,10 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             f"could talk, but n{min(late)} committed no new command"
         )
         raise Stuck(wait, [host.describe() for host in up.values()])
+
+    def _patience(self) -> int:
+        logs = [len(host.log()) for host in self.hosts.values() if host.node is not None]
+        return min(self.patience, _PATIENCE) + _CATCHING_UP * max(logs, default=0)
 
     def _connect(self, n: int) -> None:
         for peer in self.hosts:

@@ -23,6 +23,8 @@ from spec.language.errors import IonianError, nearest_or, short_path
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""
+_DEFENCES = ("pre_vote", "check_quorum")
+"""A node may set these attributes to False. `--progress` then cuts fewer links."""
 
 
 class Sent:
@@ -131,6 +133,7 @@ class Host(host.Host):
         for name in (*METHODS, *ATTRIBUTES):
             if not hasattr(self.own, name):
                 raise self._lacks(name)
+        self.has_defences = all(getattr(self.own, name, True) for name in _DEFENCES)
         return _Outside(self.own)
 
     def crash(self, _: int = 0) -> None:

@@ -14,9 +14,10 @@ from spec.any_raft import AnyRaft
 from spec.language.errors import IonianError
 
 
-def runs_of(make_node: str) -> Runs:
+def runs_of(make_node: str, progress: bool = False) -> Runs:
     """The runs of the Raft whose nodes a function makes.
 
+    With `progress`, it gets the judge of progress that Ionian's own Raft gets.
     IonianError if there is no such function, or if its nodes lack something.
     """
     try:
@@ -31,6 +32,8 @@ def runs_of(make_node: str) -> Runs:
         raise IonianError(f"{place}: {type(error).__name__}: {error}") from None
 
     def draw_settings(random: Random) -> dict[str, Any]:
+        if progress:
+            return {"make_node": make_node, "progress": True}
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
     return Runs(
@@ -41,6 +44,7 @@ def runs_of(make_node: str) -> Runs:
         {},
         situations=SITUATIONS,
         guided_runs=0,
+        strained_runs=4 if progress else 0,
         make_node=make_node,
         proof="any-raft",
     )

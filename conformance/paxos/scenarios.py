@@ -97,7 +97,6 @@ RUNS = Runs(
     SETTINGS,
     Workload("decree"),
     weighted=True,
-    guided_runs=0,
     proof="paxos",
 )
 """How `impl/paxos` is run. Plain chance finds more here than guided

@@ -49,7 +49,7 @@ must send its heartbeats.
 
 `translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`,
 `scenarios.py` and `situations.py` make the runs, with `routes/` from the explorer and drifting
-`clocks.py`. `operator.py` demands that changes of members end. In `rivalries.py` logs diverge, and
+`clocks.py`. `subject.py` serves the judge of progress. In `rivalries.py` logs diverge, and
 a node also gets messages that Raft allows but the code does not choose (`offers.py`). `asides.py`
 tells the checker of these, and of refused calls. `storage.py` tests a user's storage, with
 `storage_faults.py`, `storage_runs.py` and `storage_sequences.py`.

@@ -8,15 +8,16 @@ from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
-from conformance.judging.progress import World
 from conformance.making import cluster
+from conformance.making.lax import LaxRaftCaller
 from conformance.raft import asides, offers
 from conformance.raft.checker import Checker
 from conformance.raft.clocks import Clocks
 from conformance.raft.mapping import members_of
-from conformance.raft.operator import Operator, draw_members
+from conformance.raft.subject import RaftSubject
 from impl.host import RaftHost, events
 from impl.host.host import CommandLog, Host
+from impl.progress.operator import draw_members
 from impl.raft import MemoryStorage, ProposalRefused, TraceLines, UsageError, members_in, messages
 from impl.simulation import cluster as simulation
 
@@ -51,6 +52,8 @@ class RaftCluster(cluster.ScriptedCluster):
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         super().__init__(nodes, seed, **settings)
+        if self._is_lax and not self.hurried:
+            self.checker.sampler.moments = ()  # the invariant reads the fields of a plain storage
         self._unreported: set[tuple[int, int]] = set()
         """The links on which a snapshot was sent since the last report."""
         self._config = next(iter(self.hosts.values())).config
@@ -71,6 +74,14 @@ class RaftCluster(cluster.ScriptedCluster):
                 self._clocks.advance(1 / len(self.hosts))
             event.now = self._clocks.readings[event.host]
         super()._handle(event)
+
+    def _observe(self, event: events.Event) -> None:
+        if self._is_lax and type(event) is events.BeginWrite:
+            host = self.hosts[event.host]
+            if isinstance(host, LaxRaftCaller) and host.shown.has_lacked:
+                host.shown.has_lacked = False
+                self.checker(asides.NoSnapshot(event.host))
+        self.checker(event)
 
     def _accepts(self, request: events.Event) -> bool:
         if super()._accepts(request):
@@ -193,12 +204,9 @@ class RaftCluster(cluster.ScriptedCluster):
         members = members_of(self.hosts[n])
         return None if members.is_settled and members == self.hosts[n].applied_members else members
 
-    def _serves(self, world: World) -> bool:
-        if self._config.dynamic_members:
-            Operator(self, Random(f"operator of {self._seed}")).demand_changes(world)
-            if world.brief:
-                return True
-        return super()._serves(world)
+    def subject(self) -> RaftSubject:
+        """The cluster as the judge of progress sees it."""
+        return RaftSubject(self, compacts=self._config.dynamic_members and self._seed % 2 == 1)
 
     # --- Clocks
 
@@ -232,6 +240,8 @@ class RaftCluster(cluster.ScriptedCluster):
         host = self.hosts[n]
         if host.has_work() and n not in self.writing:
             self._note("begin_without_snapshot", n)
+            if not self._has_work_after_advance(n):
+                return
             self._observe(asides.NoSnapshot(n))
             self.writing.add(n)
             event = events.BeginWrite(n)

@@ -9,13 +9,12 @@ from random import Random
 
 from conformance.judging.progress import World, leader_of
 from conformance.making.situations import rest, settle
+from conformance.making.strains import ROUNDS, reach_next_stage
 from conformance.raft.cluster import RaftCluster
 from conformance.raft.mapping import members_of
-from conformance.raft.operator import draw_members
+from impl.progress.operator import draw_members
 
 _CHANGES = 3
-_ROUNDS = 12
-"""Without faults, a change ends within so many rounds of messages."""
 
 
 def interrupt_changes(c: RaftCluster, random: Random) -> None:
@@ -29,22 +28,12 @@ def interrupt_changes(c: RaftCluster, random: Random) -> None:
         c.change_members(leader, goal.voters, goal.learners)
         c.work(leader)
         for _ in range(random.choice([0, 1, 1, 2])):
-            _reach_next_stage(c, leader)
+            reach_next_stage(c, leader, rest(c))
         victim = random.choice([leader, random.choice(goal.nodes)])
         c.crash(victim)
         c.isolate(victim)
         if victim != leader:
-            c.talk(rest(c, victim), _ROUNDS)
+            c.talk(rest(c, victim), ROUNDS)
         # The node comes back, and the leader goes if the others can do without it.
         down = () if victim == leader else (leader,)
         c.recover(World(down=down, in_flight_lost=True, brief=True, same_members=True))
-
-
-def _reach_next_stage(c: RaftCluster, leader: int) -> None:
-    """All nodes talk, until the leader has written the next configuration. No other node has it."""
-    before = c.stage(leader)
-    for _ in range(_ROUNDS):
-        if before is None or c.stage(leader) != before:
-            return
-        c.talk(rest(c), 1)
-        c.work(leader)

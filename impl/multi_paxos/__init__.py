@@ -6,7 +6,8 @@ Paxos, and a ballot holds for all slots. A leader goes through phase 1 once, for
 together. Then a command takes one round trip. Slots do not wait for earlier ones, and one message
 can carry several. A new leader proposes again what may have been chosen, and no-ops in the gaps. A
 follower that has fallen behind votes for the chosen commands in the ballot of the present leader.
-There is no second way to learn them.
+There is no second way to learn them. A leader that hears no quorum steps down (`contact.py`), and
+acceptors that hear a leader ignore candidates.
 
 Any node can answer a read, after one round trip to its nearest quorum. The leader is not needed,
 and no slot is used: a quorum of voters has a member in every other quorum. A read waits for the

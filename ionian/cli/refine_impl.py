@@ -24,7 +24,7 @@ from conformance.campaign import (
 from conformance.judging.progress import Stuck
 from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
-from conformance.making.runs import GUIDED, ROUTED, SCRIPTED
+from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, STRAINED
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
 from ionian.report.caveats import uncovered
@@ -83,6 +83,11 @@ class _Name(click.Choice[str]):
     help="Number of nodes.  [default: 1 to 7, mixed]",
 )
 @click.option(
+    "--progress",
+    is_flag=True,
+    help="For your own Raft: demand service and a lasting leader while links stay cut.",
+)
+@click.option(
     "--full",
     is_flag=True,
     help="For a run that diverges, also show it as Python, and the whole state.",
@@ -97,6 +102,7 @@ def refine_impl(
     seeds: int,
     seed: int | None,
     nodes: int | None,
+    progress: bool,
     full: bool,
     stats: bool,
     itf_file: Path | None,
@@ -126,7 +132,7 @@ def refine_impl(
     """  # noqa: D301  # \b is for click
     _check_options(against, same, seeds, seed)
     _collect_garbage_rarely()
-    campaign = Campaign(find_implementation(name), nodes)
+    campaign = Campaign(find_implementation(name, progress), nodes)
     chosen = range(seeds) if seed is None else [seed]
     refactor = None
     if against is not None:
@@ -221,7 +227,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     if kinds := [
         f"{number(campaign.covered[kind])} {kind}"
-        for kind in (SCRIPTED, GUIDED, ROUTED)
+        for kind in (SCRIPTED, GUIDED, ROUTED, STRAINED)
         if campaign.covered[kind]
     ]:
         put(out, f"including {listed(kinds)}", 2)
@@ -283,7 +289,10 @@ def _command(campaign: Campaign) -> str:
     """The command for this implementation and cluster."""
     nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
     name = campaign.subject.name
-    return f"ionian refine impl {name if ':' in name else name.replace('_', '-')}{nodes}"
+    if ":" not in name:
+        return f"ionian refine impl {name.replace('_', '-')}{nodes}"
+    progress = " --progress" if campaign.subject.strained_runs else ""
+    return f"ionian refine impl {name}{nodes}{progress}"
 
 
 def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:

@@ -36,6 +36,7 @@ GROUPS = {
     "What happens in the end": {
         "proposers": "Paxos chooses a value",
         "elections": "Raft elects and commits",
+        "candidates": "each quorum can elect one",
     },
 }
 """The shipped specs with their descriptions, in the order in which to read them."""

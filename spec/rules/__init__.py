@@ -19,7 +19,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from spec.language import Protocol
-from spec.rules import deployed_raft, durable_raft, etcd_raft, multi_paxos, paxos, raft
+from spec.rules import candidates, deployed_raft, durable_raft, etcd_raft, multi_paxos, paxos, raft
 from spec.rules.record import Rule, Search
 
 __all__ = ["BY_SPEC", "Rule", "Search", "is_shipped", "rules_of"]
@@ -33,6 +33,7 @@ BY_SPEC: Final[Mapping[str, tuple[Rule, ...]]] = {
     "DeployedRaft": deployed_raft.RULES,
     "AnyRaft": deployed_raft.RULES,
     "DurableRaft": durable_raft.RULES,
+    "Candidates": candidates.RULES,
     "EtcdRaft": etcd_raft.RULES,
 }
 """By the name of a spec's class. `ionian break` removes the rules in this order."""

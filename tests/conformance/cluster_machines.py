@@ -244,6 +244,7 @@ class MultiPaxosMachine(LogMachine):
         "heartbeat_ticks": [1],
         "max_batch_bytes": [1000, 1],
         "max_open_slots": [1000, 2],
+        "check_quorum": [False, True],
         "forward_proposals": [True, False],
     }
     features: ClassVar = [{}, {"lease_ticks": 4, "max_clock_error": 1}]

@@ -87,7 +87,7 @@ def test_a_calm_run_of_paxos_is_explained_step_by_step():
 
 def led() -> multi_paxos.MultiPaxosCluster:
     """A cluster of Multi-Paxos that host 1 leads."""
-    c = multi_paxos.MultiPaxosCluster(nodes=3, election_ticks=3)
+    c = multi_paxos.MultiPaxosCluster(nodes=3, election_ticks=3, check_quorum=False)
     while c.hosts[1].node.role.value == "follower":
         c.tick(1)
     c.calm(4)

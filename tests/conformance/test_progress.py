@@ -4,6 +4,7 @@ explained.
 
 from __future__ import annotations
 
+from itertools import combinations, permutations
 from random import Random
 from types import SimpleNamespace
 
@@ -92,9 +93,9 @@ def test_a_world_leaves_a_quorum_that_can_talk():
     for seed in range(200):
         c = RaftCluster(nodes=1 + seed % 5)
         world = draw_world(Random(seed), c)
-        up = len(c.hosts) - len(world.down)
-        assert 2 * up > len(c.hosts)
-        assert world.cut is None or 2 * (up - 1) > len(c.hosts)
+        up = [n for n in c.hosts if n not in world.down]
+        majorities = combinations(up, len(c.hosts) // 2 + 1)
+        assert any(world.outage.cuts.isdisjoint(permutations(q, 2)) for q in majorities)
 
 
 # --- Mistakes that leave a cluster stuck

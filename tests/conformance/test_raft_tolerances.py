@@ -7,7 +7,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
+from conformance.explaining.reason import reason_of
 from conformance.judging.violation import RefinementViolation
+from conformance.making.situations import tell
+from conformance.raft import RaftCluster
 from conformance.raft.scenarios import RUNS
 from impl.raft import Entries, core
 from impl.raft.messages import AppendEntries, AppendReply, VoteReply
@@ -101,7 +106,14 @@ def test_a_vote_that_comes_later_is_still_the_only_one(monkeypatch):
         return [m] if before is None else [m, replace(before, vote_granted=True)]
 
     alter(monkeypatch, "send_after_write", later)
-    assert "but had already voted for" in found()
+    c = RaftCluster(3, pre_vote=False)
+    for candidate in (1, 2):
+        c.stand(candidate)
+        tell(c, candidate, 3)
+    c.redeliver(2, 3, 0)
+    with pytest.raises(RefinementViolation) as refused:
+        c.work(3)
+    assert "but had already voted for" in reason_of(refused.value)
 
 
 def handle_before(monkeypatch, kind: type, change) -> None:

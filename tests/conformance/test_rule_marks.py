@@ -10,14 +10,15 @@ from tests.conformance.mutants import everyone
 from tests.conformance.rare_mutants import REPLACED_WRITES
 from tests.conformance.reported_mutants import MEMBERS_AND_LEASES
 from tests.conformance.rule_mutants import BREAKING_RULES
+from tests.conformance.strain_mutants import CANDIDATES
 
 IMPLEMENTED = {
-    "raft": (("DeployedRaft", "DurableRaft"), ("raft", "host")),
+    "raft": (("DeployedRaft", "DurableRaft", "Candidates"), ("raft", "host")),
     "paxos": (("Paxos",), ("paxos",)),
     "multi-paxos": (("MultiPaxos",), ("multi_paxos",)),
 }
 """For each implementation: its specs, and its folders in `impl/`."""
-MISTAKES = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES)
+MISTAKES = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES, *CANDIDATES)
 
 
 def implemented_rules(name):

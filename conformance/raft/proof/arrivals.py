@@ -13,7 +13,7 @@ from typing import Any
 from conformance.raft.proof.arbitrary import Scene, any_log, columns
 from conformance.raft.proof.world import SymbolicNames
 from conformance.raft.translation import spec_message
-from impl.raft import Entries, messages
+from impl.raft import Entries, messages, removal
 from impl.raft.messages import LIMIT, Message
 from model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
 from model_check.symbolic.values.choices import type_of
@@ -62,7 +62,9 @@ class Arrival:
 
 def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
     """Any message of a kind that a peer has sent. `judge.py` claims all this of the sender."""
-    given = {"sender": sender, "receiver": scene.world.me}
+    given: dict[str, object] = {"sender": sender, "receiver": scene.world.me}
+    if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
+        given["context"] = removal.QUESTION
     m = _any_message(scene, kind, given)
     now.run.assume(_has_usual_numbers(m))
     return _arrival_of(scene, m)

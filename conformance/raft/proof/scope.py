@@ -72,7 +72,8 @@ SCOPE = Scope(
         "read": "Raft.read",
         "transfer_leadership": "Raft.transfer_leadership",
         "report_snapshot": "Raft.report_snapshot",
-        "out_of_turn": "Raft.has_ready Raft.snapshot_data Raft.members Raft.voters Raft.quorum",
+        "out_of_turn": """Raft.has_ready Raft.snapshot_data Raft.members Raft.voters Raft.quorum
+            Raft.is_member""",
     },
     assumptions=(
         Limit(

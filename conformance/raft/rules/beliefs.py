@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from conformance.judging.checker import WrongEvent
 from conformance.raft.mapping import View
-from conformance.raft.rules.members import is_quorum
+from impl.progress.promise import decides
 from impl.raft import Members, Raft, Role, messages
 from model_check.behaviour.run import Run
 from model_check.traces.raft_rules import NAMED
@@ -93,7 +93,7 @@ class Beliefs:
     def check_pre_votes(self, n: int, term: int, members: Members) -> None:
         """Raise WrongEvent unless a quorum has granted a node its pre-votes for a term."""
         granted = [p for p in members.nodes if p == n or (term, p, n) in self._pre_votes]
-        if not is_quorum(members, granted):
+        if not decides(members, granted):
             wrong = f"n{n} begins term {term} without the pre-votes of a quorum"
             raise WrongEvent(wrong, _OF_PRE_VOTES)
 

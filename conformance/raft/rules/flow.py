@@ -40,6 +40,8 @@ class Flow:
         self._now = 0
         """In ticks."""
         self._last_sent: dict[int, int] = {}
+        self._members: set[int] = set()
+        """Those who have been members since heartbeats were last checked."""
         self._is_excused = False
         self._acknowledged: defaultdict[int, int] = defaultdict(int)
         self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
@@ -53,9 +55,12 @@ class Flow:
         """In its next Ready, the leader has nothing for a follower that needs the snapshot."""
         self._is_excused = True
 
-    def changes_members(self) -> None:
+    def changes_members(self, members: Iterable[int]) -> None:
         """The leader has other members. One that has left and comes back begins anew."""
         self._unanswered.clear()
+        staying = self._members.intersection(members)
+        self._last_sent = {n: time for n, time in self._last_sent.items() if n in staying}
+        self._members = staying
 
     def receive(self, m: AppendReply) -> None:
         """An answer has arrived. After a refusal, the leader may take all batches for lost."""
@@ -83,7 +88,8 @@ class Flow:
     def check_heartbeats(self, members: Iterable[int]) -> None:
         """Call this when the leader has handed out all that it has to send."""
         n, most = self._config.id, self._config.heartbeat_ticks
-        for follower in members:
+        self._members = {*members}
+        for follower in self._members:
             silent = self._now - self._last_sent.setdefault(follower, self._now)
             if silent >= most and follower != n:
                 wrong = f"n{n} has sent n{follower} nothing for {counted(silent, 'tick')}"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from conformance.judging.checker import WrongEvent
@@ -10,25 +10,23 @@ from conformance.judging.describe import describe_members
 from conformance.raft.mapping import View, members_of
 from impl.host import RaftHost
 from impl.raft import Entries, Members, members_in
+from impl.raft.messages import ReadReply
 
 _LATEST = "A node uses the latest configuration in its log, committed or not (Raft, section 6)."
 _APPLIED = "A snapshot includes the configuration as of its last entry (Raft, section 7)."
 _JOINT = "A joint configuration needs a majority of the present voters, too (Raft, section 6)."
+_REMOVAL = "A member is removed only by a committed configuration (Raft, section 6)."
 _CATCH_UP = "A new node catches up before it votes (dissertation, section 4.2.1)."
-
-
-def is_quorum(members: Members, nodes: Collection[int]) -> bool:
-    """Whether some nodes can decide. The implementation's own count is what is tested."""
-    return _is_majority(nodes, members.voters) and _is_majority(nodes, members.old_voters)
-
-
-def _is_majority(nodes: Collection[int], group: Collection[int]) -> bool:
-    return not group or 2 * len({*group}.intersection(nodes)) > len(group)
 
 
 def votes_in(members: Members, n: int) -> bool:
     """Whether a node counts for a quorum."""
     return n in members.voters or n in members.old_voters
+
+
+def stands_in(members: Members, n: int) -> bool:
+    """Whether a node counts for a quorum, or may in the next configuration."""
+    return votes_in(members, n) or n in members.next_voters
 
 
 @dataclass(frozen=True)
@@ -85,6 +83,13 @@ class Changes:
         right = self.up_to(snapshot.last_term, snapshot.last_index).members
         if saved != right:
             raise _mismatch(f"n{n}'s snapshot has", saved, right, _APPLIED)
+
+    def check_removal(self, m: ReadReply, commit_index: int) -> None:
+        """Raise WrongEvent if a node is told of a removal that is not committed."""
+        members = self.up_to(m.term, m.read_index).members
+        if m.read_index > commit_index or m.receiver in members.nodes:
+            wrong = f"n{m.sender} tells n{m.receiver} that it is no member at entry {m.read_index}"
+            raise WrongEvent(f"{wrong}, but that is not committed", _REMOVAL)
 
     def _check_change(self, n: int, last: Change, new: Members) -> None:
         """What the spec's step cannot say: it computes the old voters, and has no learners."""

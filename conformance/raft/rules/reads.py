@@ -23,8 +23,8 @@ from conformance.judging import reads
 from conformance.judging.checker import WrongEvent
 from conformance.raft.mapping import View
 from conformance.raft.rules.answers import TO_THE_ASKER
-from conformance.raft.rules.members import is_quorum
-from impl.raft import Members, ReadState, Ready
+from impl.progress.promise import decides
+from impl.raft import Members, ReadState, Ready, removal
 from impl.raft.messages import ReadReply
 from model_check.behaviour.run import Run
 from spec.raft import Node, Role
@@ -69,7 +69,7 @@ class Acknowledgements:
         for index in sorted({*self._held.values()}, reverse=True):
             if index <= max(self._inherited, self._decided):
                 break
-            if is_quorum(members, [n for n, held in self._held.items() if held >= index]):
+            if decides(members, [n for n, held in self._held.items() if held >= index]):
                 self._decided = index
         return self._decided
 
@@ -95,7 +95,7 @@ class Reads(reads.Reads):
         waiting = self.waiting[n].values()
         if lease_left >= 0 and any(read.lease_left < 0 for read in waiting):
             self._read_by_lease(n, view)
-        alone = lease_left >= 0 or is_quorum(members, (n,))
+        alone = lease_left >= 0 or decides(members, (n,))
         for read in waiting:
             read.allowed |= alone
             read.lease_left = max(read.lease_left, lease_left)
@@ -113,7 +113,7 @@ class Reads(reads.Reads):
         for answer in ready.read_states:
             self._check(n, answer, n)
         for m in ready.messages + ready.messages_after_write:
-            if type(m) is ReadReply:
+            if type(m) is ReadReply and m.context != removal.ANSWER:
                 self._check(n, ReadState(m.context, m.read_index), m.receiver)
 
     def _check(self, n: int, answer: ReadState, receiver: int) -> None:
@@ -130,7 +130,7 @@ class Reads(reads.Reads):
         if wrong := self.wrong(n, [answer]):
             raise WrongEvent(wrong + ended, _CONFIRMED if ended else "")
         heard = self.waiting.keys() - self._unheard(n, answer.context)
-        confirmed = any(is_quorum(members, heard) for members in read.configurations)
+        confirmed = any(decides(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):
             wrong = f"{answers}, but no quorum has confirmed the leader"
             raise WrongEvent(wrong + ended, _CONFIRMED)
@@ -142,7 +142,7 @@ class Reads(reads.Reads):
         read = self._reads[context]
         if read.lease_left >= 0 or not nodes:
             return False
-        return all(is_quorum(members, nodes) for members in read.configurations)
+        return all(decides(members, nodes) for members in read.configurations)
 
     def _read_by_lease(self, n: int, view: View) -> None:
         run, node = self._run, Node(n - 1)

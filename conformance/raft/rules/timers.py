@@ -11,7 +11,8 @@ It **must not** restart at any other event. Otherwise a node that cannot win kee
 
 It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
 If the node shows `election_elapsed`, a wrong restart is found at once.
-The timer of a node that is no voter is free, but only voters stand for election.
+Voters and next voters stand, until the configuration without them is committed
+(`spec/candidates.py`). The timer of any other node is free, but that node must not stand.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
 a quorum within one timeout stays. Without CheckQuorum, it always stays.
@@ -21,9 +22,10 @@ A leader whose removal is committed steps down within two timeouts.
 from __future__ import annotations
 
 from conformance.judging.checker import WrongEvent
-from conformance.raft.rules.members import Change, is_quorum, votes_in
+from conformance.raft.rules.members import Change, stands_in
 from impl.host import events
-from impl.raft import Config, Raft, Ready, Role, messages
+from impl.progress.promise import decides
+from impl.raft import Config, Raft, Ready, Role, messages, removal
 from model_check.behaviour.wording import counted
 
 MUST = (
@@ -32,7 +34,8 @@ MUST = (
 )
 MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
 ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
-ONLY_VOTERS = "Only voters stand, and those who have just been removed (dissertation, 4.2.2)."
+ONLY_VOTERS = "Only voters and next voters stand, and those who have just been removed."
+NEEDED = "Each node whose vote others may need stands, or a quorum could stay without a leader."
 REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
 CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
 
@@ -68,6 +71,8 @@ class ElectionTimer:
         self._messages: dict[int, int] = {}
         """When it last heard each node."""
         self._acknowledgements: dict[int, int] = {}
+        self._told_removal = (0, 0)
+        """The term and the index of the latest entry at which a peer has called it no member."""
         self.use(change)
 
     def use(self, change: Change) -> None:
@@ -76,8 +81,8 @@ class ElectionTimer:
         self._index = change.index
         self._removed: int | None = None
         """When it first handed out a Ready as a leader whose removal is committed."""
-        self._votes = votes_in(change.members, self._config.id)
-        self._may_stand = self._votes or votes_in(change.before, self._config.id)
+        self._is_named = stands_in(change.members, self._config.id)
+        self._may_stand = self._is_named or stands_in(change.before, self._config.id)
         self._allowed = self._now
 
     def observe(self, event: events.Event) -> None:
@@ -98,12 +103,20 @@ class ElectionTimer:
                 self._check_leader()
             elif type(event) is events.Transfer:
                 self._removed = None
-        elif self._votes:
+        elif self._must_stand():
             self._check()
+        else:
+            self._allowed = self._now
+
+    def _must_stand(self) -> bool:
+        log = self._node.log
+        if (log.last_term, log.last_index) < self._told_removal:
+            return False
+        return self._is_named or (self._may_stand and self._node.commit_index < self._index)
 
     def hands_out(self, ready: Ready) -> None:
         """Follow a Ready. A node may ignore a message; only its answer shows that it has not."""
-        if not self._votes and self._removed is None and self._node.role is Role.LEADER:
+        if not self._is_named and self._removed is None and self._node.role is Role.LEADER:
             self._removed = self._now if self._node.commit_index >= self._index else None
         heard, self._heard = self._heard, None
         if heard is None or heard <= self._required:
@@ -114,6 +127,8 @@ class ElectionTimer:
                 self._cause = "heard its leader"
 
     def _receive(self, m: messages.Message) -> None:
+        if type(m) is messages.ReadReply and m.context == removal.ANSWER:
+            self._told_removal = max(self._told_removal, (m.term, m.read_index))
         if m.term != self._node.current_term:
             return
         self._messages[m.sender] = self._now
@@ -176,7 +191,7 @@ class ElectionTimer:
 
     def _has_heard(self, last: dict[int, int], ticks: int) -> bool:
         heard = [peer for peer, time in last.items() if self._now - time < ticks]
-        return is_quorum(self._members, [self._config.id, *heard])
+        return decides(self._members, [self._config.id, *heard])
 
     def _check(self) -> None:
         waited = self._now - self._allowed
@@ -187,6 +202,10 @@ class ElectionTimer:
         if type(elapsed) is not int:
             return
         self._shown.add(RESTARTS)
+        if elapsed < waited and self._config.id not in self._members.voters:
+            raise WrongEvent(
+                f"{self._name} restarted its election timer, but did not stand", NEEDED
+            )
         if elapsed < waited:
             wrong = f"{self._name} restarted its election timer"
             raise WrongEvent(f"{wrong}, but heard no leader and granted no vote", MUST_NOT)

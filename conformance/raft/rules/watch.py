@@ -15,8 +15,16 @@ from conformance.raft.rules.options import Options
 from conformance.raft.rules.reads import Acknowledgements, Reads
 from conformance.raft.rules.timers import RESTARTS, ElectionTimer
 from impl.host import RaftHost, events
-from impl.raft import Entries, Raft, Ready
-from impl.raft.messages import AppendReply, Message, Proposal, ReadRequest, RequestVote, TimeoutNow
+from impl.raft import Entries, Raft, Ready, removal
+from impl.raft.messages import (
+    AppendReply,
+    Message,
+    Proposal,
+    ReadReply,
+    ReadRequest,
+    RequestVote,
+    TimeoutNow,
+)
 from model_check.behaviour.run import Run
 from spec.raft import Role
 
@@ -83,7 +91,7 @@ class Watch:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
         if type(event) is events.Read:
             rules.reads.arrive(n, event.context)
-        elif type(message) is ReadRequest:
+        elif type(message) is ReadRequest and message.context != removal.QUESTION:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
             self._follow_acknowledgements(before, message)
@@ -100,6 +108,10 @@ class Watch:
         self._answers.hands_out(ready)
         self.options.hands_out(ready)
         check_sizes(self._config, ready)
+        if self._config.dynamic_members:
+            for m in ready.messages + ready.messages_after_write:
+                if type(m) is ReadReply and m.context == removal.ANSWER:
+                    self._rules.changes.check_removal(m, self._view.commit_index)
         if self._view.role is Role.LEADER:
             self._own_reads.hands_out(ready)
             self.flow.hands_out(ready)
@@ -137,7 +149,7 @@ class Watch:
         if change is not self._change:
             self._change = change
             self.timer.use(change)
-            self.flow.changes_members()
+            self.flow.changes_members(change.members.nodes)
         changes.check_used(event.host, change.members)
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):
             changes.check_applied(event.host)

@@ -12,7 +12,7 @@ def obstacles(
     node: Raft, hearing: Hearing, peers: Peers, trouble: str, comparison: Comparison
 ) -> str:
     """The node's leader, and each known fault. `trouble` is that of the node itself, if any."""
-    if node.id not in node.members.nodes:
+    if not node.is_member:
         return f"node {node.id} is not a member: it was removed, or needs add_member"
     leader = "knows no leader" if node.leader is None else f"has node {node.leader} as leader"
     facts = [f"node {node.id} {leader}"]

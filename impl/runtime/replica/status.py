@@ -53,8 +53,10 @@ def status_of(driver: Driver) -> Status:
     role = node.role.value
     if driver.ending is not None:
         role = "stopped"
-    elif node.id not in voters:
-        role = "learner" if node.id in members else "outsider"
+    elif not node.is_member:
+        role = "outsider"
+    elif node.id not in voters and node.leader != node.id:
+        role = "learner"
     now = driver.now()
     answered_at = {peer: driver.peers.answered_at(peer) for peer in problems}
     compacted_at = driver.snapshot_machine.compacted_at

@@ -138,6 +138,15 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
             assert not findings, f"seed {seed}: {findings}"
 
 
+@pytest.mark.slow
+def test_the_judge_of_progress_finds_a_member_that_never_learns_of_its_removal(monkeypatch):
+    plans = [Plan(seed, faults=("lasting",), clients=1) for seed in range(30)]
+    with monkeypatch.context() as patch:
+        patch.setattr("impl.raft.removal.ask", lambda node: None)
+        plan = next(plan for plan in plans if "not learned of the removal" in run(plan).error)
+    assert run(plan).error == ""
+
+
 def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     plant(monkeypatch, Peers._keep_pinging, "link.connection.ping()", "pass")

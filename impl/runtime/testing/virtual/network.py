@@ -27,6 +27,7 @@ class Network:
         """Bytes a second."""
         self.delay = 0.001
         self.cut: set[frozenset[str]] = set()
+        self._held: set[tuple[str, str]] = set()
         self.carried = 0
         self.servers: dict[tuple[str, int], _Server] = {}
         self.ends: dict[_End, None] = {}
@@ -35,12 +36,19 @@ class Network:
         """The network goes on while a process is paused."""
 
     def is_cut(self, one: str, other: str) -> bool:
-        """Whether bytes between two computers are held up."""
+        """Whether bytes from one computer to another are held up."""
+        if (one, other) in self._held:
+            return True
         return bool(self.cut) and frozenset((one, other)) in self.cut
 
     def heal(self) -> None:
         """End all cuts. What was held up arrives late."""
         self.cut = set()
+        self.hold(set())
+
+    def hold(self, links: set[tuple[str, str]]) -> None:
+        """Cut these links in one direction, instead of those so far."""
+        self._held = links
         for end in list(self.ends):
             end.pump()
 
@@ -72,7 +80,7 @@ class VirtualSockets(Sockets):
         """Connect after a round trip. Across a cut, no answer comes."""
         network = self.network
         await asyncio.sleep(2 * network.delay)
-        while network.is_cut(self.computer, host):
+        while network.is_cut(self.computer, host) or network.is_cut(host, self.computer):
             await asyncio.sleep(1)
         server = network.servers.get((host, port))
         if server is None or self.is_dead:

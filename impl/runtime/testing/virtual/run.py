@@ -13,11 +13,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
+from impl.progress import judge
 from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
 from impl.runtime.replica.replica import Replica
 from impl.runtime.replica.settings import Options
 from impl.runtime.roster import Lease
 from impl.runtime.testing.real_run import Outcome
+from impl.runtime.testing.virtual import lasting
 from impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
 from impl.runtime.testing.virtual.life import World
 from impl.runtime.testing.virtual.load import Load
@@ -27,7 +29,7 @@ from impl.runtime.testing.virtual.nodes import Node, Nodes
 from impl.runtime.testing.virtual.store import Passenger, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")
-KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS)
+KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting")
 MOST_NODES = 9
 _EPISODES = 2
 _RECOVERY = 20.0
@@ -100,6 +102,8 @@ class _Scenario:
                 await self._demand_service(nodes.members, "at the start")
                 for _ in range(_EPISODES):
                     await self._episode()
+                if self._draw(["lasting"], 0.3 if self._plan.faults[1:] else 1):
+                    await self._lasting_episode()
                 await self._count()
         except (_Found, ReplicaError, TimeoutError) as error:
             self._world.find(str(error) if type(error) is _Found else described(error))
@@ -168,6 +172,17 @@ class _Scenario:
         if deed == "members":
             await self._replace(target)
         await self._demand_service(self._nodes.members, f"after {during[7:]}", burst=0)
+
+    async def _lasting_episode(self) -> None:
+        self.outcome.faults.update(["lasting"])
+        nodes, spare = self._nodes, self._nodes.new()
+        self._outsiders += [*nodes.members, spare]
+        try:
+            await lasting.demand_progress(self._world, nodes, spare, self._load, self._random)
+        except judge.Stuck as stuck:
+            for line in (*stuck.since, *stuck.nodes):
+                self._world.tell(line)
+            raise _Found(f"during lasting faults, {stuck}") from None
 
     def _term(self) -> int:
         return max(node.replica.status().term for node in self._nodes.members if node.replica)

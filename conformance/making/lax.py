@@ -1,0 +1,223 @@
+"""A caller that uses every freedom of its duties, and a storage that uses those of its contract.
+
+The shipped hosts and storages are kinder than they must be, and a node could come to rely on that.
+Any run already has late and torn writes, late compactions, late reports and a wild network. With
+the setting `lax`, these are added:
+
+- The caller sends `messages_after_write`, and takes further events before it calls `advance`.
+- The caller reuses its list of commands after `propose_batch`.
+- The storage lacks its snapshot at any call, also at a start.
+- The storage cannot be read where it is being written.
+- The storage keeps the columns that it has returned.
+
+Only Raft has such a storage, because the Paxos cores read theirs only at the start.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
+from itertools import count
+from random import Random
+from typing import TYPE_CHECKING, Any
+
+from impl.host import Host, LogHost, events
+from impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
+
+if TYPE_CHECKING:
+    from impl.host import RaftHost as _Raft
+
+    _Log = LogHost
+else:  # `--against` mixes these classes into the hosts of another revision
+    _Log = _Raft = object
+
+
+@dataclass(slots=True)
+class Advance(events.Event):
+    """The caller confirms a Ready whose messages have left earlier."""
+
+    def __str__(self) -> str:
+        return f"the caller of n{self.host} calls advance"
+
+
+class LaxStorage:
+    """What a node sees of its storage."""
+
+    def __init__(self, storage: Storage) -> None:
+        self._storage = storage
+        self.writing: Ready | None = None
+        self.calls_until_lack = -1
+        """After so many calls of `snapshot`, one returns None. A negative number means never."""
+        self.has_lacked = False
+        self._lent: Entries | None = None
+        self._copy: tuple[list[int], list[bytes]] = ([], [])
+
+    def hard_state(self) -> HardState:
+        """The hard state, unless it is being written."""
+        self._refuse("hard_state()", self.writing and self.writing.hard_state)
+        return self._storage.hard_state()
+
+    def snapshot(self) -> Snapshot | None:
+        """The snapshot, or sometimes None."""
+        self._refuse("snapshot()", self.writing and self.writing.snapshot)
+        found = self._storage.snapshot()
+        self.calls_until_lack -= 1
+        if found is not None and self.calls_until_lack == -1:
+            self.has_lacked = True
+            return None
+        return found
+
+    def first_index(self) -> int:
+        """The first index, unless a snapshot is being written."""
+        self._refuse("first_index()", self.writing and self.writing.snapshot)
+        return self._storage.first_index()
+
+    def last_index(self) -> int:
+        """The last index, unless the log is being written."""
+        last = self._storage.last_index()
+        self._refuse("last_index()", self._is_replaced(last + 1))
+        return last
+
+    def term(self, index: int) -> int:
+        """The term of an entry that is not being written."""
+        self._refuse("term()", self._is_replaced(index))
+        return self._storage.term(index)
+
+    def entries(self, first: int, last: int) -> Entries:
+        """Entries that are not being written."""
+        self._refuse("entries()", self._is_replaced(last))
+        if self._lent is not None and (self._lent.terms, self._lent.commands) != self._copy:
+            raise StorageError("the node has changed a list that its storage had returned")
+        found = self._lent = self._storage.entries(first, last)
+        self._copy = (found.terms[:], found.commands[:])
+        return found
+
+    def _is_replaced(self, index: int) -> bool:
+        ready = self.writing
+        if ready is None:
+            return False
+        is_written = ready.entries is not None and ready.entries.first_index <= index
+        return is_written or ready.snapshot is not None
+
+    def _refuse(self, call: str, is_written: object) -> None:
+        if is_written:
+            raise StorageError(f"the node calls {call} while that part of its storage is written")
+
+
+class _NotYet:
+    """Stands for the node while a write ends."""
+
+    def advance(self) -> None:
+        pass
+
+
+class LaxCaller(_Log):
+    """Extends a host of a replicated log."""
+
+    owes_advance = False
+    chance: Random
+
+    def _handle_other(self, event: events.Event) -> None:
+        if type(event) is Advance:
+            self.advance()
+        else:
+            super()._handle_other(event)
+
+    def has_work(self) -> bool:
+        """Also while `advance` is due."""
+        return self.owes_advance or super().has_work()
+
+    def propose_batch(self, commands: list[bytes]) -> None:
+        """Pass a list, and then use it for something else."""
+        lent = list(commands)
+        try:
+            super().propose_batch(lent)
+        finally:
+            lent[:] = [b"no client has sent this"] * len(lent)
+
+    def finish_write(self) -> list[Any]:
+        """End the write, and often leave `advance` for later."""
+        is_late = self.must_sync() and self.chance.random() < 0.5
+        node, self.node = self.node, _NotYet()
+        try:
+            sent = super().finish_write()  # type: ignore[safe-super]  # the host has it
+        finally:
+            self.node = node
+        self.owes_advance = True
+        if not is_late:
+            self.advance()
+        return sent
+
+    def advance(self) -> None:
+        """Confirm the last Ready."""
+        self.owes_advance = False
+        self.node.advance()
+
+    def crash(self, surviving: int = 0) -> None:
+        """Lose the node, and so what is owed to it."""
+        self.owes_advance = False
+        super().crash(surviving)
+
+
+class LaxRaftCaller(LaxCaller, _Raft):
+    """Extends a host of Raft. The checker still sees the true storage."""
+
+    shown: LaxStorage
+
+    def restart(self) -> None:
+        """Start from a storage that lacks its snapshot at one call after the other."""
+        for calls_until_lack in count(self.chance.choice([0, 0, 1, 2])):
+            try:
+                self._start(calls_until_lack)
+                return
+            except Exception as error:
+                # The class may be that of another revision.
+                if not self.shown.has_lacked or type(error).__name__ != StorageError.__name__:
+                    raise
+
+    def _start(self, calls_until_lack: int) -> None:
+        true = self.disk.storage
+        self.shown = LaxStorage(true)
+        self.shown.calls_until_lack = calls_until_lack
+        vars(self.disk)["storage"] = self.shown
+        try:
+            super().restart()
+        finally:
+            vars(self.disk)["storage"] = true
+
+    def begin_write(self) -> list[Any]:
+        """From now on, the storage hides what is written."""
+        self.shown.calls_until_lack = self.chance.randrange(-6, 2)
+        sent = super().begin_write()
+        self.shown.writing = self.writing
+        return sent
+
+    def advance(self) -> None:
+        """The storage shows everything again."""
+        self.shown.writing = None
+        super().advance()
+
+    def can_compact(self) -> bool:
+        """Not before `advance` (duty 7)."""
+        return not self.owes_advance and super().can_compact()
+
+
+def relaxed(hosts: Mapping[int, Host], seed: int) -> dict[int, Host]:
+    """Lax hosts in the place of new ones."""
+    found: dict[int, Host] = {}
+    for n, host in hosts.items():
+        kind: type = type(host)
+        lax: LaxCaller = object.__new__(_lax(kind))
+        vars(lax).update(vars(host))
+        lax.chance = Random(f"caller {n} of {seed}")
+        lax.crash()
+        lax.restart()
+        found[n] = lax
+    return found
+
+
+@cache
+def _lax(kind: type) -> type:
+    caller = LaxRaftCaller if hasattr(kind, "compact") else LaxCaller
+    return type(kind.__name__, (caller, kind), {})

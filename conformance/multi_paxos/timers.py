@@ -1,0 +1,104 @@
+"""When a node of Multi-Paxos may delay an election, must start one, and must step down.
+
+In the spec, a node may begin a ballot at any moment. These are the rules that Raft has
+(`conformance/raft/rules/timers.py`):
+
+- A timer restarts only for a leader or a candidate that no promise forbids, or with a new role.
+  A follower stands after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a wrong
+  restart is found at once.
+- With CheckQuorum, a leader that hears no quorum for two timeouts steps down.
+"""
+
+from __future__ import annotations
+
+from conformance.judging.checker import WrongEvent
+from impl.host import events
+from impl.multi_paxos import Config, Node, Role, messages
+
+MUST_NOT = "Only a ballot that no promise forbids, or a new role, delays an election."
+MUST = "A follower that has voted for its leader waits for an election timeout."
+CHECK_QUORUM = "With check_quorum, a leader steps down if it hears no quorum."
+
+RESTARTS = "restarts of the election timer"
+"""The check that needs `_elapsed`."""
+
+_OF_LEADERS = (messages.Accept, messages.Commit, messages.LeaseRequest)
+
+
+class ElectionTimer:
+    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks."""
+
+    def __init__(self, config: Config, node: Node, shown: set[str]) -> None:
+        self._config = config
+        self._node = node
+        self._shown = shown
+        self._name = f"n{config.id}"
+        self._role, self._promised = node.role, node.max_bal
+        self._now = 0
+        self._allowed = 0
+        """When the timer was last allowed to restart."""
+        self._required = 0
+        """When it last had to restart."""
+        self._last_ready = 0
+        self._heard: dict[int, int] = {}
+        """When the node last heard each other one."""
+
+    def observe(self, event: events.Event) -> None:
+        """Follow an event. Raises WrongEvent if the timer breaks a rule."""
+        if type(event) is events.Tick:
+            self._now += 1
+        elif type(event) is events.Deliver:
+            self._receive(event.message)
+        role, self._promised = self._node.role, self._node.max_bal
+        if role is not self._role:
+            if self._role is Role.FOLLOWER:
+                self._check_election()
+            self._role, self._allowed = role, self._now
+        elif role is Role.FOLLOWER:
+            self._check_follower()
+        elif role is Role.LEADER and type(event) is events.Tick:
+            self._check_leader()
+
+    def hands_out(self, has_votes: bool) -> None:
+        """Follow a Ready. A node may ignore a message; only a vote shows that it has not."""
+        if has_votes:
+            self._required = self._last_ready
+        self._last_ready = self._now
+
+    def _receive(self, m: messages.Message) -> None:
+        self._heard[m.sender] = self._now
+        if isinstance(m, _OF_LEADERS):
+            if self._promised is None or m.ballot >= self._promised:
+                self._allowed = self._now
+        # A candidate that hears nobody repeats its request for ever, so only the first counts.
+        elif self._node.max_bal != self._promised:
+            self._allowed = self._now
+
+    def _check_election(self) -> None:
+        waited, least = self._now - self._required, self._config.election_ticks
+        if waited < least:
+            wrong = f"{self._name} stands for election after {waited} of {least} election_ticks"
+            raise WrongEvent(wrong, MUST)
+
+    def _check_follower(self) -> None:
+        waited = self._now - self._allowed
+        if waited > 2 * self._config.election_ticks:
+            wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
+            raise WrongEvent(wrong, MUST_NOT)
+        elapsed = getattr(self._node, "_elapsed", None)
+        if type(elapsed) is not int:
+            return
+        self._shown.add(RESTARTS)
+        if elapsed < waited:
+            wrong = f"{self._name} restarted its election timer"
+            raise WrongEvent(f"{wrong}, but heard no leader and gave no new promise", MUST_NOT)
+
+    def _check_leader(self) -> None:
+        config = self._config
+        ticks = 2 * config.election_ticks + 1
+        if not config.check_quorum or self._now - self._allowed < ticks:
+            return
+        heard = [peer for peer, time in self._heard.items() if self._now - time < ticks]
+        if not config.is_quorum(frozenset([config.id, *heard])):
+            wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
+            raise WrongEvent(wrong, CHECK_QUORUM)

@@ -1,0 +1,45 @@
+"""Whether a leader still reaches a quorum: CheckQuorum of Raft (dissertation, section 6.2).
+
+A leader that can send but not receive commits nothing, and its heartbeats keep all others from
+standing. So it steps down.
+
+Followers do not answer heartbeats. A busy leader hears their votes. An idle one makes a roll call:
+it asks as a read would, with a reserved context. Nodes of earlier releases answer that, too.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from impl.multi_paxos.config import Config
+from impl.multi_paxos.messages import WhatWasVoted
+from impl.multi_paxos.ready import Outbox
+from impl.multi_paxos.tally import Tally
+
+ROLL_CALL: Final = b"\xff\xff\xfe\x9d\x17\xc4 roll call"
+
+
+class Contact:
+    """The members that have answered a leader within the present election timeout."""
+
+    __slots__ = ("_config", "_elapsed", "_tally", "heard")
+
+    def __init__(self, config: Config, tally: Tally) -> None:
+        self._config, self._tally = config, tally
+        self._elapsed = 0
+        self.heard = sum(tally.bit.values())
+        """As a bit mask. The election stands for the answers of the first timeout."""
+
+    def tick(self, out: Outbox) -> bool:
+        """One unit of time has passed. Returns whether the node may go on leading."""
+        config, tally = self._config, self._tally
+        self._elapsed += 1
+        if self._elapsed >= config.election_ticks:
+            if not tally.is_quorum(self.heard):
+                return False
+            self._elapsed = 0
+            self.heard = tally.bit[config.id]
+        if self._elapsed % config.heartbeat_ticks == 0 and not tally.is_quorum(self.heard):
+            silent = [m for m in config.members if not self.heard & tally.bit[m]]
+            out.messages += [WhatWasVoted(config.id, member, ROLL_CALL) for member in silent]
+        return True

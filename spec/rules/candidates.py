@@ -1,0 +1,34 @@
+"""The rules of `spec/candidates.py`. Unlike all others, they are needed for progress."""
+
+from __future__ import annotations
+
+from spec.language import Scope
+from spec.rules.record import Rule, Search
+
+_A_FOURTH_VOTER = Search(Scope(node=4, term=2, index=2))
+
+NEXT_VOTERS_STAND = Rule(
+    "next voters stand",
+    says="A new voter may stand for election while it still catches up.",
+    paper="",
+    why=(
+        "Another node may already hold the joint configuration, and need its vote. If the new "
+        "voter has the newer log, it refuses that vote, and only it can win."
+    ),
+    breaks_at=_A_FOURTH_VOTER,
+)
+
+STAND_UNTIL_COMMITTED = Rule(
+    "stand until the removal is committed",
+    says=(
+        "A node that was allowed to stand goes on until the configuration without it is committed."
+    ),
+    paper="dissertation, section 4.2.2",
+    why=(
+        "Nodes that lack this configuration may need its vote, which it refuses because its log "
+        "is newer. This also holds for a new voter whose change is called off."
+    ),
+    breaks_at=_A_FOURTH_VOTER,
+)
+
+RULES = (NEXT_VOTERS_STAND, STAND_UNTIL_COMMITTED)

@@ -1,0 +1,102 @@
+"""The plain runs find mistakes that need a lax storage, lasting faults or steady writes."""
+
+import pytest
+
+from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
+from conformance.judging.progress import Stuck, World
+from conformance.multi_paxos import MultiPaxosCluster
+from conformance.own_raft.cluster import OwnRaftCluster
+from conformance.raft import RaftCluster
+from examples.small_raft import Node
+from tests.conformance.planting import Replacement
+from tests.conformance.strain_mutants import CANDIDATES, LAX, OF_MULTI_PAXOS, STRAINED
+
+DEAF = ((2, 1), (3, 1))
+CHAINED = ((1, 2), (2, 1))
+QUICK = (LAX[3], CANDIDATES[0], STRAINED[0], OF_MULTI_PAXOS[3])
+
+
+def failures(mistake):
+    runs = IMPLEMENTATIONS.get(mistake.package, IMPLEMENTATIONS["raft"])
+    for seed in range(SEEDS):
+        nodes = MIX[seed % len(MIX)]
+        for number in range(runs.strained_runs if nodes > 2 else 0):
+            yield runs.strained(number, seed, nodes).failure
+        for number in range(runs.featured_runs if mistake in LAX else 0):
+            yield runs.featured(number, seed, nodes).failure
+
+
+@pytest.mark.slow
+@pytest.mark.planted
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        pytest.param(m, id=m.name, marks=() if m in QUICK else pytest.mark.long)
+        for m in (*LAX, *CANDIDATES, *STRAINED, *OF_MULTI_PAXOS)
+    ],
+)
+def test_a_mistake_is_found(mistake):
+    with mistake.in_place():
+        failure = next(filter(None, failures(mistake)), None)
+        assert failure is not None
+        assert type(failure.play.replay()[0]) is type(failure.error)
+    assert failure.play.replay()[0] is None
+
+
+def led_by_n1(make, **settings):
+    c = make(3, election_ticks=3, heartbeat_ticks=1, **settings)
+    while c.role(1) != "leader":
+        c.tick(1)
+        c.calm(6)
+    return c
+
+
+@pytest.mark.parametrize("make", [RaftCluster, MultiPaxosCluster])
+@pytest.mark.parametrize(("cuts", "busy"), [(DEAF, False), (CHAINED, True)])
+def test_a_quorum_serves_beside_a_broken_leader(make, cuts, busy):
+    c = led_by_n1(make, lax=True)
+    assert c.recover(World(cuts=cuts, busy=busy, lasting=True))
+    assert any(command.startswith(b"write") for command in c.hosts[3].machine.commands) is busy
+
+
+@pytest.mark.parametrize(
+    ("mistake", "cuts", "finding"),
+    [
+        (OF_MULTI_PAXOS[0], DEAF, "n1 reaches no quorum, but leads"),
+        (OF_MULTI_PAXOS[2], CHAINED, "was deposed, although a quorum heard it"),
+    ],
+)
+def test_the_judge_needs_no_rule_of_the_checker(mistake, cuts, finding):
+    c = led_by_n1(MultiPaxosCluster)
+    c.checker, c.patience = lambda event: None, 100
+    with mistake.in_place(), pytest.raises(Stuck, match=finding):
+        c.recover(World(cuts=cuts, lasting=True))
+
+
+def test_a_member_that_comes_back_may_wait_for_the_next_heartbeat():
+    def waits(track, node):
+        known = node.progress
+        track(node)
+        for n in node.progress.keys() - known.keys():
+            node.progress[n].awaiting = node.heartbeat_elapsed > 0
+
+    c = RaftCluster(3, spares=0, heartbeat_ticks=3)
+    c.elect(1)
+    with Replacement("", "membership._track_followers", waits).in_place():
+        for voters in ((1, 2), (1, 2, 3)):
+            c.calm(4)
+            assert c.change_members(1, voters)
+            for _ in range(7):
+                c.calm(4)
+                c.tick(1)
+    assert c.hosts[3].applied_members.voters == (1, 2, 3)
+
+
+def test_a_users_raft_gets_the_judge_only_if_it_asks(monkeypatch):
+    name, world = "examples.small_raft:Node", World(cuts=DEAF, lasting=True)
+    assert OwnRaftCluster(3, make_node=name).recover(world)
+    with pytest.raises(Stuck):
+        OwnRaftCluster(3, make_node=name, progress=True).recover(world)
+    monkeypatch.setattr(Node, "pre_vote", False, raising=False)
+    assert OwnRaftCluster(3, make_node=name, progress=True).recover(world)
+    assert find_implementation(name, progress=True).strained(0, 0, 3).failure is None

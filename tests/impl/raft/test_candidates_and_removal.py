@@ -1,0 +1,98 @@
+"""Who stands while the members change, and how a member learns of its removal."""
+
+import pytest
+
+from impl.host.events import ChangeMembers, Read, Tick
+from impl.raft import Members, Role, UsageError, removal
+from tests.impl.host.hosts import Hosts
+
+
+def run(c, ticks=60):
+    for _ in range(ticks):
+        for n in c.hosts:
+            c.tick(n)
+
+
+def leader(c):
+    (found,) = [n for n in c.hosts if n not in c.away and c[n].role is Role.LEADER]
+    return found
+
+
+@pytest.mark.parametrize(
+    ("second_goal", "members"),
+    [
+        (None, Members((1, 2, 3, 4))),
+        ((1, 2, 3), Members((1, 2, 3))),
+        ((1, 2, 3, 5), Members((1, 2, 3), next_voters=(1, 2, 3, 5))),
+    ],
+    ids=["open", "called off", "replaced by one that stays open"],
+)
+def test_a_quorum_elects_the_new_voter_that_has_the_newest_log(second_goal, members):
+    c = Hosts()
+    c.away = {4}
+    c.change(1, (1, 2, 3, 4))
+    c.away = {2, 3}
+    c.do(Tick, 1)
+    c.until(lambda: c[1].progress[4].match_index == c[1].log.last_index)
+    c.work(1)  # only n1 holds the joint configuration
+    assert c[1].members.old_voters
+    c.restart(1)
+
+    c.away = {1}
+    while c[2].role is not Role.CANDIDATE:
+        c.do(Tick, 2)
+    c.until(lambda: c[2].role is Role.LEADER)
+    if second_goal:
+        c.do(ChangeMembers, 2, second_goal)
+    c.away = {1, 3, 5}
+    c.hop()
+    assert c[4].log.last_term == 2
+    assert not c[4].members.old_voters
+
+    c.away = {2, 5}
+    run(c, 150)
+    assert c.commits(leader(c))
+    assert c[leader(c)].members == members
+    assert leader(c) in members.voters
+
+
+@pytest.mark.parametrize("gone", [3, 4], ids=["voter", "learner"])
+@pytest.mark.parametrize("pre_vote", [True, False])
+def test_a_member_learns_of_a_removal_whatever_it_has_missed(gone, pre_vote):
+    c = Hosts(pre_vote=pre_vote)
+    c.change(1, (1, 2, 3), (4,))
+    c.away = {gone}
+    c.change(1, (5, 6), (2,))  # it knows none of the new voters
+    run(c)
+    for n in (2, 5, 6):
+        c.compact(n)
+        c.restart(n)
+    run(c)
+    assert c[gone].is_member
+    c.away = {1, 3, 4} - {gone}
+    term = c[leader(c)].current_term
+    run(c)
+    assert (c[gone].is_member, c[gone].role) == (False, Role.FOLLOWER)
+    assert c[leader(c)].current_term == term
+
+    c.change(leader(c), (5, 6, gone))
+    run(c, 100)
+    c.change(leader(c), (5, 6, gone))
+    assert c[gone].is_member
+    assert gone in c.hosts[gone].applied_members.voters
+
+
+def test_a_member_that_has_missed_an_addition_removes_nobody():
+    c = Hosts()
+    c.away = {3}
+    c.change(1, (1, 2, 3, 4))
+    c.away = {1, 2}
+    c.tick(4, 60)
+    assert c[4].removed_index > 0, "n3 has answered"
+    assert c[4].is_member
+
+
+@pytest.mark.parametrize("context", removal.CONTEXTS)
+def test_a_client_cannot_use_a_reserved_context(context):
+    with pytest.raises(UsageError, match="is reserved"):
+        Hosts().do(Read, 2, context)

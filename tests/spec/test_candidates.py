@@ -1,0 +1,43 @@
+"""Every quorum can elect a node while the members change, and only by these rules."""
+
+import pytest
+
+from ionian import check
+from spec.candidates import Candidates, is_named
+from spec.language import Scope
+from spec.raft import Node
+
+
+class OnlyOpenChanges(Candidates):
+    """The tempting mend: next voters stand, but not once their change is called off."""
+
+    def may_stand(self, n: Node) -> bool:
+        was_voter = n in self.last_committed().old_voters and self.is_current(n)
+        return is_named(n, self.latest(n)) or was_voter
+
+
+@pytest.mark.parametrize(
+    "scope",
+    [
+        pytest.param(Scope(node=3), marks=pytest.mark.slow),
+        pytest.param(Scope(node=4), marks=pytest.mark.long),
+        pytest.param(Scope(node=3, index=3), marks=pytest.mark.long),
+    ],
+    ids=str,
+)
+def test_every_quorum_can_elect(scope):
+    assert check(Candidates(scope), symmetry=True, workers=1).verdict == "holds"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("spec", "without", "steps"),
+    [
+        (Candidates, ["next voters stand"], 9),
+        (Candidates, ["stand until the removal is committed"], 6),
+        (OnlyOpenChanges, [], 9),
+    ],
+)
+def test_fewer_candidates_leave_a_quorum_without_a_leader(spec, without, steps):
+    trace = check(spec(without=without), symmetry=True, workers=1).trace
+    assert (trace.violates, len(trace.steps)) == ("every_quorum_can_elect", steps)
