@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import traceback
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import islice
 from types import TracebackType
@@ -34,6 +35,7 @@ from spec.language.live.reading import reading_of, until_read_again
 from spec.language.source import module_tree
 from spec.language.types import BOOL
 from spec.language.values import require, show, sort_key
+from spec.language.values.sorts import Undefined
 
 _SHOWN_MEMBERS = 6
 _TRIED_CHOICES = 1000
@@ -314,10 +316,11 @@ def _values(focus: Focus) -> dict[str, str]:
     """The parts that a failing conjunct reads: fields, variables and names, each with its value."""
     found = []
     for node in (*_fields(focus), *reads(focus.node, focus.states), *_names(focus)):
-        if focus.can_evaluate(node):
-            found.append((text_of(node, focus.file), evaluate(node, focus.names)))
-        elif isinstance(node, ast.Subscript):
-            found.append(_row(node, focus))
+        with suppress(Undefined):  # behind `and` or `or`, a part may have no value
+            if focus.can_evaluate(node):
+                found.append((text_of(node, focus.file), evaluate(node, focus.names)))
+            elif isinstance(node, ast.Subscript):
+                found.append(_row(node, focus))
     return {text: _short(value) for text, value in found if not callable(value)}
 
 

@@ -16,6 +16,7 @@ from model_check.behaviour.refusal import Refusal, false_helpers, refusal
 from model_check.behaviour.trace import Trace
 from spec.language import Map, Protocol, State, Step
 from spec.language.values import show, sort_key
+from spec.language.values.sorts import Undefined
 
 _MOST = 2
 """The greatest number of differences in a note."""
@@ -98,7 +99,7 @@ def _compared(focus: Focus) -> Iterator[tuple[str, str]]:
         for s in compared
         if any(isinstance(n, ast.Name) and not callable(focus.names.get(n.id)) for n in parts_of(s))
     }
-    yield from ((text, show(evaluate(side, focus.names))) for text, side in sides.items())
+    yield from _defined(sides, focus)
 
 
 def _instead(after: State, allowed: State) -> Iterator[str]:
@@ -129,3 +130,11 @@ def _instead(after: State, allowed: State) -> Iterator[str]:
             )
         else:
             yield f"{name} = {show(value)}"
+
+
+def _defined(sides: dict[str, ast.expr], focus: Focus) -> list[tuple[str, str]]:
+    """The sides of a comparison with their values. Behind `and` or `or`, it may have none."""
+    try:
+        return [(text, show(evaluate(side, focus.names))) for text, side in sides.items()]
+    except Undefined:
+        return []
