@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 import time
+from collections.abc import Callable
 from functools import partial
 
 from ionian import ReplicaError, Stopped
@@ -154,9 +155,12 @@ def _is_wanted_voter(node: int, store: Store) -> bool:
     return node in store.wanted_voters
 
 
-async def until_removed(member: Member) -> None:
+async def until_removed(member: Member, was_seated: Callable[[], bool]) -> None:
     """Return when this member has been outside the cluster for three election timeouts."""
     outside = 0
     while outside < 3:
         await asyncio.sleep(member.limits.election_timeout)
-        outside = outside + 1 if member.replica.status().role == "outsider" else 0
+        status = member.replica.status()
+        # A new member is an outsider too, until it gets the entry that adds it.
+        has_belonged = was_seated() or member.id in status.members
+        outside = outside + 1 if status.role == "outsider" and has_belonged else 0

@@ -20,6 +20,8 @@ from ionian.serve.services.member import hashed, logger
 from ionian.serve.start.flags import ANY_HOST, IDENTITY_FILE, Config
 
 RAFT = "raft"
+SEATED = "seated"
+"""An empty file. It says that a member which has joined was once part of the cluster."""
 TRANSIT = ".ionian-transit"
 """For a backup on its way in or out. Each start deletes it, so its name must be ours alone."""
 

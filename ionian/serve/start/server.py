@@ -61,6 +61,7 @@ class _Server:
     def __init__(self, config: Config, who: Identity) -> None:
         self._config = config
         self._watchers = Watchers()
+        self._was_seated = not who.joins or (config.data_dir / identity.SEATED).exists()
         self._unpacked = config.data_dir / identity.TRANSIT / "restored"
         try:
             self.replica = self._replica(who)
@@ -156,6 +157,7 @@ class _Server:
                     expiry.end_leases(self._member),
                     retention.compact(self._member, self._config.retention),
                     self._belong(on_ready),
+                    self._until_removed(),
                 )
         if self.replica.status().role == "stopped":
             await self.replica.wait_stopped()
@@ -166,7 +168,14 @@ class _Server:
         http_urls = tuple(map(str, config.advertised_http_urls))
         member = self._member
         await cluster.take_seat(member, Describe(member.id, config.name, client_urls, http_urls))
+        if not self._was_seated:
+            self._was_seated = True
+            with suppress(OSError):  # the replica reports a disk that fails
+                (config.data_dir / identity.SEATED).touch()
         member.is_ready.set()
         on_ready(member)
-        await cluster.until_removed(member)
+        await asyncio.Future()
+
+    async def _until_removed(self) -> None:
+        await cluster.until_removed(self._member, lambda: self._was_seated)
         logger.warning("this member was removed from the cluster, and stops")

@@ -181,6 +181,17 @@ def test_members_are_replaced_added_and_promoted(cluster):
 
 
 @needs_etcd
+def test_a_member_that_was_removed_while_it_was_down_stops(cluster):
+    leaving = next(node for node in cluster.running if node is not cluster.leader())
+    gone = hex_id(leaving)
+    leaving.kill()
+    etcdctl(cluster.leader().client, "member", "remove", gone)
+    cluster.start(leaving)
+    assert leaving.process.wait(PATIENCE) == 0
+    leaving.kill()
+
+
+@needs_etcd
 def test_a_member_moves(cluster):
     moving, staying, third = cluster.nodes
     update = ("member", "update", hex_id(moving))
