@@ -83,13 +83,13 @@ class Candidates(Protocol):
         self.log = Map({n: Seq.empty(Index) for n in Node})
         self.committed = Seq.empty(Index)
 
-    @action("the cluster begins with the voters {voters}")
+    @action
     def bootstrap(self, voters: Set[Node]) -> None:
         """The operator chooses the first voters."""
         require(self.founders == Set() and voters != Set())
         self.founders = voters
 
-    @action("{n} wins term {t} with the votes of {supporters}")
+    @action
     def elect(self, n: Node, t: Term, supporters: Set[Node]) -> None:
         """Node n wins an election. After a restart it may stand more freely, so any node can."""
         require(n in supporters and decides(supporters, self.latest(n)))
@@ -105,7 +105,7 @@ class Candidates(Protocol):
         e = self.latest(n)
         self.put(n, e.voters, e.old_voters, e.next_voters)
 
-    @action("{n} begins a change to {goal}")
+    @action
     def change_members(self, n: Node, goal: Set[Node]) -> None:
         """Leader n begins a change. It calls off one whose new voters still catch up."""
         e = self.latest(n)
@@ -118,7 +118,7 @@ class Candidates(Protocol):
         else:
             self.put(n, e.voters, Set(), goal)
 
-    @action("{n} appends the next entry of the change")
+    @action
     def proceed(self, n: Node) -> None:
         """Leader n begins the joint configuration, or ends it."""
         e = self.latest(n)
