@@ -36,6 +36,8 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
     time, caveats = duration(result.seconds), result.caveats
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
+    elif result.objection and caveats[0].kind == "skipped" and result.history.open_line:
+        where = f"{name}: a violation rests on the last line alone"
     elif result.objection and caveats[0].kind == "assumed":
         where = f"{name}: a valid order exists, but on a doubtful assumption"
     elif result.objection:

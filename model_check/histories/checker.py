@@ -149,7 +149,12 @@ def decide_history(
     refutation, stopped = None, ""
     try:
         parts = sorted(_by_key(history.operations).values(), key=len)
-        refutation = next(filter(None, map(keys.refute, parts)), None)
+        for found in filter(None, map(keys.refute, parts)):
+            certain = _without_open_read(found.operations, history.open_line)
+            refutation = found if len(certain) == len(found.operations) else keys.refute(certain)
+            if refutation is not None:
+                break
+            keys.cut_read = _cut_read(history)
     except Timeout:
         stopped = f"stopped after the time limit of {timeout:g} s"
     except KeyboardInterrupt:
@@ -161,6 +166,10 @@ def decide_history(
         verdict: Verdict = "undecided" if stopped else "not_linearizable"
         result = Result(history, model, verdict, time.monotonic() - started, stopped=stopped)
         return replace(result, caveats=tuple(caveats), refutation=refutation)
+    if keys.cut_read is not None:
+        why = keys.cut_read.statement
+        result = Result(history, model, "undecided", time.monotonic() - started, stopped=why)
+        return replace(result, objection=why, caveats=(keys.cut_read, *caveats))
     assumed = caveats_of_first_values(keys.first_values, are_declared=bool(existing_data))
     grounds = Grounds(
         judged=sum(operation.outcome == "ok" for operation in history.operations),
@@ -172,6 +181,17 @@ def decide_history(
     verdict = "undecided" if refused else "linearizable"
     result = Result(history, model, verdict, seconds, None, refused, keys.first_values, refused)
     return replace(result, caveats=caveats_of(grounds))
+
+
+def _without_open_read(operations: Sequence[Operation], line: int | None) -> list[Operation]:
+    """Only a read takes its value from the line of its response."""
+    return [o for o in operations if line is None or o.returned_line != line or o.arguments]
+
+
+def _cut_read(history: History) -> Caveat:
+    what = f"line {history.open_line} has no line end, so its value may be cut off"
+    fix = "if the line is complete, end it: the history is then not linearizable"
+    return Caveat("skipped", what, fix=fix, effect="not_green")
 
 
 def located(result: Result, timeout: float | None = None) -> Result:
@@ -196,6 +216,7 @@ class _Keys:
         self._model, self._has_data, self._deadline = model, has_data, deadline
         self.first_values: list[FirstValue] = []
         self.doubts: list[Caveat] = []
+        self.cut_read: Caveat | None = None
 
     def refute(self, operations: Sequence[Operation]) -> Refutation | None:
         """Why the operations on one key have no linearization; None if they have one."""

@@ -68,14 +68,14 @@ def read_history(
         keys.check()
         check_units(operations)
     doubts = (*doubts_about_clock(operations), *keys.doubts(), *_doubts_about_end(file))
-    reading = file.skipped, file.cut_off, file.is_renumbered, doubts
+    reading = file.skipped, file.cut_off, file.is_renumbered, doubts, file.may_be_cut_off
     return History(name, operations, faults, format_name, *reading)
 
 
 def _doubts_about_end(file: InputFile) -> list[Caveat]:
     if file.may_be_cut_off is None:
         return []
-    what = f"the number at the end of line {file.may_be_cut_off} is complete; no line break follows"
+    what = f"the value at the end of line {file.may_be_cut_off} is complete; no line break follows"
     return [Caveat("assumed", what)]
 
 

@@ -87,6 +87,8 @@ class History:
     """Whether events share a line of the file, so that `line` counts events."""
     doubts: Sequence[Caveat] = ()
     """What the reader has found doubtful, such as the clock."""
+    open_line: int | None = None
+    """The number of a last line that may have been cut within its value, as from 12 to 1."""
 
 
 def shown(value: Value, longest: int = 60) -> str:

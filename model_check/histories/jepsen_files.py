@@ -78,9 +78,16 @@ def logged_events(file: InputFile) -> Iterator[Event]:
             file.skip(line)
         else:
             has_any = True
-            if line == file.unended and type(event.value) is int and text[-1].isdigit():
+            if line == file.unended and _ends_within_its_value(text, event.value):
                 file.may_be_cut_off = line
             yield event
+
+
+def _ends_within_its_value(text: str, value: Edn) -> bool:
+    """Nothing closes a number or a keyword, so a part of one is a value, too."""
+    if isinstance(value, Keyword):
+        return text.endswith(value)
+    return value is not None and not isinstance(value, list) and text[-1] in "0123456789."
 
 
 def _lacks_only_its_end(text: str) -> bool:

@@ -3,7 +3,8 @@
 The first `start` of a node shows its last entry, and nothing of the others. The trace is read once
 in advance, for what its messages say of them. An entry's index and term identify it, and all
 entries before it (Raft, section 5.3, Log Matching). So one message about an entry speaks for every
-log that has the entry. What no message speaks of can be anything: nothing is ever compared with it.
+log that has the entry. Where the messages leave a choice, the node's own steps decide
+(`first_logs.py`). What no line speaks of can be anything: nothing is ever compared with it.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from model_check.traces.ionian.first_logs import Clues, FirstLog
 from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
 MOST_ENTRIES = 100_000
@@ -88,11 +90,11 @@ def given_disks(header: Header, lines: Iterable[Line]) -> dict[int, GivenDisk]:
         if len(first) == len(header.nodes) and not any(map(_holds_something, first.values())):
             return {}
         claims.read(line)
-    return {
-        node: GivenDisk(shown, claims.log(shown))
-        for node, shown in first.items()
-        if _holds_something(shown)
-    }
+    given = [node for node, shown in first.items() if _holds_something(shown)]
+    # A log passes its clues on to those that end in one of its earlier terms.
+    latest_first = sorted(given, key=lambda node: -first[node].last_log_term)
+    logs = {node: claims.log(first[node]) for node in latest_first}
+    return {node: GivenDisk(first[node], logs[node]) for node in given}
 
 
 def begins_empty(header: Header, lines: Iterable[Line]) -> bool:
@@ -149,8 +151,16 @@ class _Claims:
         self.before: dict[tuple[int, int], int] = {}
         """For an entry, by index and term, the term of the one before it."""
         self.commands: dict[tuple[int, int], str] = {}
+        self._clues: defaultdict[int, Clues] = defaultdict(Clues)
+        """For each term, about its leader's log. Each log that ends in the term is a part of it."""
+        self._first_logs: dict[int, FirstLog] = {}
 
     def read(self, line: Line) -> None:
+        if line.node in self._first_logs:
+            self._first_logs[line.node].read(line)
+        elif line.event == "start":
+            clues = self._clues[line.shown.last_log_term]
+            self._first_logs[line.node] = FirstLog(line.shown, clues)
         if line.state is not None:
             self.terms[line.state.last_log_index].add(line.state.last_log_term)
         if line.message is not None:
@@ -175,14 +185,36 @@ class _Claims:
         index, term = shown.last_log_index, shown.last_log_term
         while index > 0:
             backwards.append((term, self.commands.get((index, term), "")))
-            term = self.before.get((index, term)) or self._likely(index - 1, term)
+            earlier = self.before.get((index, term)) or self._likely(index - 1, term)
+            term = self._go_back(index - 1, term, earlier)
             # Nobody speaks of the entries between this one and the next known one.
             place = bisect_left(known, index) - 1
             below = known[place] if place >= 0 else 0
             backwards += [(term, "")] * (index - 1 - below)
-            index, term = below, self._likely(below, term)
+            index, term = below, self._go_back(below, term, self._likely(below, term))
         return backwards[::-1]
 
+    def _go_back(self, index: int, term: int, earlier: int) -> int:
+        """A log with an entry of `term` has one of `earlier` at an index. Returns `earlier`."""
+        if earlier != term:
+            self._clues[earlier].learn(self._clues[term], index)
+        return earlier
+
     def _likely(self, index: int, most: int) -> int:
-        """The latest term known at an index, up to a term."""
-        return max((term for term in self.terms.get(index, ()) if 0 < term <= most), default=most)
+        """The latest term known at an index that fits a log with a later entry of term `most`."""
+        known = sorted(term for term in self.terms.get(index, ()) if 0 < term <= most)
+        if most in known:
+            return most  # one leader has made both entries
+        clues = self._clues[most]
+        return next((term for term in reversed(known) if self._fits(index, term, clues)), most)
+
+    def _fits(self, index: int, term: int, clues: Clues) -> bool:
+        """Whether an entry, with those known to stand before it, agrees with the clues."""
+        for at in sorted((i for i in (*clues.held, *clues.lacked) if i <= index), reverse=True):
+            while index > at and (index, term) in self.before:
+                index, term = index - 1, self.before[index, term]
+            held = clues.held.get(at, term)
+            is_certain = index == at or term in self.terms[at]
+            if term < held or (is_certain and (term != held or clues.lacked.get(at) == term)):
+                return False
+        return True

@@ -215,10 +215,23 @@ def test_a_whole_last_line_is_checked_without_a_line_break(text, tmp_path):
     assert (answer.status, answer.result["caveats"]) == (1, [])
 
 
-def test_a_number_at_the_very_end_may_be_cut_off(tmp_path):
-    answer = linearize(tmp_path, WRITTEN + "0 :ok :read 1")
-    assert answer.status == 1
-    assert "assumed: the number at the end of line 4 is complete" in answer.said
+@pytest.mark.parametrize("value", ["1", "1.5"])
+def test_a_number_at_the_very_end_may_be_cut_off(value, tmp_path):
+    answer = linearize(tmp_path, WRITTEN + f"0 :ok :read {value}")
+    assert answer.status == 3
+    assert "a violation rests on the last line alone" in answer.said
+    assert "line 4 has no line end" in answer.said
+    assert linearize(tmp_path, WRITTEN + f"0 :ok :read {value}\n").status == 1
+
+
+def test_a_violation_before_a_cut_number_stands(tmp_path):
+    twice = WRITTEN + "0 :ok :read 1\n0 :invoke :read nil\n0 :ok :read 1"
+    assert linearize(tmp_path, twice).status == 1
+
+
+def test_no_cut_of_a_correct_log_is_a_violation(tmp_path):
+    text = WRITTEN + "0 :ok :read 12\n"
+    assert 1 not in {linearize(tmp_path, text[:end]).status for end in range(len(text))}
 
 
 @pytest.mark.parametrize(

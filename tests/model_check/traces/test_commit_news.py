@@ -57,6 +57,31 @@ def test_an_acknowledgement_from_before_needs_term_and_entry(term, entry_term, v
     assert checked(lines, tmp_path).verdict == verdict
 
 
+def test_a_first_log_may_conflict_with_the_only_entry_that_the_trace_names(tmp_path):
+    lines = GossipingRun(603, logs_writes=False).lines
+    assert checked(begun_at(lines, len(lines) // 2), tmp_path).verdict == "valid"
+
+
+@pytest.mark.parametrize(
+    ("own", "verdict"),
+    [
+        ({"last_log_term": 3}, "valid"),
+        ({"last_log_term": 1}, "invalid"),
+        ({"last_log_term": 3, "commit_index": 1}, "invalid"),
+    ],
+)
+def test_a_first_log_is_cut_only_if_it_can_conflict(own, verdict, tmp_path):
+    sent = call("b", [1], term=4)
+    lines = [
+        HEADER,
+        start("a", term=4, voted_for="a", role="leader", last_log_index=2, last_log_term=1),
+        start("b", term=4, last_log_index=3, **own),
+        send(sent),
+        receive(sent, term=4, **(own | {"last_log_index": 1, "last_log_term": 1})),
+    ]
+    assert checked(lines, tmp_path).verdict == verdict
+
+
 def test_the_deciding_vote_may_bring_a_commit(tmp_path):
     assert checked(GossipingRun(24, logs_writes=False).lines, tmp_path).verdict == "valid"
 
