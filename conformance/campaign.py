@@ -183,6 +183,12 @@ class Campaign(Judged):
                 f"--nodes {self.nodes}: {self.subject.name} runs with {SIZES[0]} to "
                 f"{SIZES[-1]} nodes"
             )
+        with self.subject.surroundings():
+            self._run(seeds)
+        if self.failure is None and not self.stopped:
+            self.subject.refuse_unjudged(self.covered)
+
+    def _run(self, seeds: Iterable[int]) -> None:
         start = time.perf_counter()
         try:
             for seed in seeds:

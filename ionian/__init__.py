@@ -26,6 +26,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from conformance.own_raft.harness.node import AsyncNode as AsyncNode
     from impl.runtime.client.blocking import BlockingClient as BlockingClient
     from impl.runtime.client.client import Client as Client
     from impl.runtime.errors import CommandFailed as CommandFailed
@@ -51,6 +52,7 @@ if TYPE_CHECKING:
     from impl.runtime.replica.status import Status as Status
     from impl.runtime.roster import Lease as Lease
     from impl.runtime.testing.simulated import assert_replicates as assert_replicates
+    from ionian.report.own_raft import assert_conforms as assert_conforms
     from ionian.report.proving import ProofResult as ProofResult
     from ionian.report.proving import assert_progress as assert_progress
     from ionian.report.proving import assert_proved as assert_proved
@@ -114,6 +116,12 @@ _RUNTIME = {
 and a spec's `import *` leaves them out.
 """
 
+_OWN_RAFT = {
+    "AsyncNode": "conformance.own_raft.harness.node",
+    "assert_conforms": "ionian.report.own_raft",
+}
+"""A spec's `import *` leaves these out, too."""
+
 
 def __getattr__(name: str) -> Any:
     """Import a public name when it is first used."""
@@ -127,12 +135,14 @@ def __getattr__(name: str) -> Any:
         check_packages(only="impl")
         return getattr(importlib.import_module(_RUNTIME[name]), name)
     check_packages()
+    if name in _OWN_RAFT:
+        return getattr(importlib.import_module(_OWN_RAFT[name]), name)
     names = [*_PLACES, *importlib.import_module("spec.language").__all__]
     if name == "__all__":
         return names
     if name not in names:
         raise AttributeError(
-            f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME]))}"
+            f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME, *_OWN_RAFT]))}"
         )
     return getattr(importlib.import_module(_PLACES.get(name, "spec.language")), name)
 

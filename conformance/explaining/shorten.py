@@ -112,7 +112,7 @@ class _Search:
         """Descend, vary and polish."""
         given, other = _recorded(self.found[0]), None
         self._failing(given)
-        if self._events > _LONG and self._kind is not Stuck:
+        if self._events > _LONG * given.play.make.cost and self._kind is not Stuck:
             end = min(_MOST_EVENTS // 2, _PATIENCE * self._events)
             while other is None and self._events < end:
                 other = self._new_run()
@@ -162,7 +162,7 @@ class _Search:
         except Exception as error:
             fails = type(error) is self._kind
         # A new cluster takes time, and so does each command of a batch.
-        self._events += 10 + cluster.calls + 3 * cluster.requests
+        self._events += cluster.cost * (10 + cluster.calls + 3 * cluster.requests)
         if fails and _size(play := cluster.play()) < _size(self.found[-1]):
             if len(play.moves) < len(self.found[-1].moves):
                 self._gained_at = self._events

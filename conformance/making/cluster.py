@@ -65,6 +65,8 @@ class ScriptedCluster:
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
     hurried: ClassVar[bool] = False
+    cost: ClassVar[int] = 1
+    """In the search for a shorter run, each event counts so many times."""
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         config = dict(settings)

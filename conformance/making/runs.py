@@ -6,6 +6,7 @@ import gc
 import traceback
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from random import Random
@@ -150,6 +151,13 @@ class Runs:
     def place(self) -> str:
         """Where the implementation is."""
         return self.make_node or f"impl/{self.name}"
+
+    def surroundings(self) -> AbstractContextManager[None]:
+        """The context in which runs are made and repeated."""
+        return nullcontext()
+
+    def refuse_unjudged(self, covered: Counter[str]) -> None:
+        """After runs without a failure: raise IonianError if some were beyond the checker."""
 
     def run(self, seed: int, nodes: int) -> Outcome:
         """The runs of one seed, up to the first that fails:

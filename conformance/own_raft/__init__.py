@@ -1,9 +1,14 @@
 """Checks a Raft that is not Ionian's own against `spec/any_raft.py`, in this process.
 docs/check-a-refactor.md is its page.
 
-`node.py` says what a user writes. `host.py` turns that into what the runs of all implementations
-need, so they apply here, too. `loading.py` finds the user's function, and `checker.py` checks each
-event. `cluster.py`, `runs.py` and `situations.py` make the runs.
+`node.py` says what a user writes, and `harness/` builds such a node around an asyncio Raft.
+`loading.py` finds the user's function. `host.py` turns the node into what the runs of all
+implementations need, and `values.py` checks all that it shows. `lives.py` ends the nodes of each
+run, and `output.py` keeps what they print.
+
+`checker.py` checks each event: its steps (`following.py`), what a crash has taken (`unwritten.py`),
+and the state machine (`applied.py`). `cluster.py`, `runs.py` and `situations.py` make the runs, and
+`subject.py` shows them to the judge of progress.
 """
 
 from conformance.own_raft.cluster import Cluster, OwnRaftCluster

@@ -11,9 +11,12 @@ from conformance.judging.progress import Stuck, World, draw_world
 from conformance.making import cluster
 from conformance.own_raft.checker import Checker
 from conformance.own_raft.host import ConnectionChanged, Host
+from conformance.own_raft.lives import begin_run
 from conformance.own_raft.loading import load
 from conformance.own_raft.node import ConnectedNode
+from conformance.own_raft.output import Transcript
 from conformance.own_raft.subject import Flooded, OwnSubject
+from impl.host import events
 from model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
@@ -57,9 +60,15 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         "partition": 0.7,
         "connect": 5,
     }
+    cost = 20
     hosts: Mapping[int, Host]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        self.transcript = Transcript()
+        """What the nodes have printed and logged, in `lives.one_run_at_a_time`."""
+        self._proposed: set[str] = set()
+        self.hosts = {}
+        begin_run(self.close)
         super().__init__(nodes, seed, **settings)
         self.connected: set[frozenset[int]] | None = None
         """The pairs of nodes that are connected; None if the nodes do not rely on connections."""
@@ -71,7 +80,19 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         make_node = load(settings["make_node"])
         header = Header(tuple(f"n{n}" for n in range(1, nodes + 1)), writes_logged=False)
-        return {n: Host(make_node, header, n - 1, seed) for n in range(1, nodes + 1)}
+        return {
+            n: Host(make_node, header, n - 1, seed, self.transcript) for n in range(1, nodes + 1)
+        }
+
+    def close(self) -> None:
+        """End the run. Each node loses its disk, and is then closed."""
+        for host in self.hosts.values():
+            host.close()
+
+    def _observe(self, event: events.Event) -> None:
+        if type(event) is events.Propose:
+            self._proposed.add(event.command.decode())
+        super()._observe(event)
 
     # --- Events at a node. The messages that it returns are on their way at once.
 
@@ -156,12 +177,37 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     def _serves(self, world: World) -> bool:
         if self._settings.get("progress"):
             try:
-                return super()._serves(world)
+                return super()._serves(world) and self._applies()
             except Flooded:
                 return False
         # A shortened run may have fewer nodes.
         down = world.down if 2 * len(world.down) < len(self.hosts) else ()
-        return (not down or self._commits(down)) and self._commits(())
+        return (not down or self._commits(down)) and self._commits(()) and self._applies()
+
+    def _applies(self) -> bool:
+        """Clients send nothing more. Raises Stuck unless each node applies all it commits."""
+        up = {n: host for n, host in self.hosts.items() if host.node is not None}
+        start, patience = self.calls, self._patience()
+        for _ in range(patience):
+            late = {n: index for n, host in up.items() if (index := self._unapplied(host))}
+            if not late or self.calls - start > _MOST_EVENTS:
+                return not late
+            for n in up:
+                self.tick(n)
+            self.calm(2)
+        n = min(late)
+        wait = f"n{n} has committed entry {late[n]}, but did not apply it within {patience} ticks"
+        raise Stuck(wait, [host.describe() for host in up.values()])
+
+    def _unapplied(self, host: Host) -> int | None:
+        """The index of the first command that a node has committed, and not applied."""
+        applied = host.reader.applied()
+        if applied is None:
+            return None
+        committed = enumerate(host.log()[: host.own.commit_index], 1)
+        due = [index for index, (_, command) in committed if command in self._proposed]
+        done = sum(command in self._proposed for command in applied if command)
+        return due[done] if due[done:] else None
 
     def _commits(self, down: tuple[int, ...]) -> bool:
         """Clients send commands to all nodes that are up.

@@ -12,12 +12,24 @@ from types import ModuleType
 from conformance.own_raft.node import MakeNode
 from spec.language.errors import IonianError, nearest_or
 
+_given: dict[str, MakeNode] = {}
+
+
+def reference_to(make_node: MakeNode) -> str:
+    """A name by which `load` finds a function in this process, even a local one."""
+    named = make_node if hasattr(make_node, "__qualname__") else type(make_node)
+    reference = f"{named.__module__}:{named.__qualname__}"
+    _given[reference] = make_node
+    return reference
+
 
 def load(reference: str) -> MakeNode:
     """The function that `module:function` or `path/to/file.py:function` names.
 
     IonianError if there is none.
     """
+    if reference in _given:
+        return _given[reference]
     place, _, name = reference.rpartition(":")
     module = _load_file(Path(place).resolve()) if place.endswith(".py") else _load_module(place)
     make_node = getattr(module, name, None)

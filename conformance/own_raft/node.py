@@ -7,9 +7,10 @@ a function that makes a node, three methods and five attributes.
 from __future__ import annotations
 
 import shelve
+import shutil
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
-from functools import cached_property
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
@@ -27,20 +28,44 @@ class Disk(shelve.Shelf[Any]):
     """
 
     def __init__(self) -> None:
-        super().__init__({})
+        self._values: dict[bytes, bytes] = {}
+        self._place: tempfile.TemporaryDirectory[str] | None = None
+        super().__init__(self._values)
 
-    @cached_property
+    @property
     def folder(self) -> Path:
         """A folder that survives crashes, too, for nodes that write files."""
-        self._folder = tempfile.TemporaryDirectory(prefix="ionian-disk-")
-        return Path(self._folder.name)
+        if self._place is None:
+            self._place = tempfile.TemporaryDirectory(
+                prefix="ionian-disk-", ignore_cleanup_errors=True
+            )
+            Path(self._place.name, "files").mkdir()
+        return Path(self._place.name, "files")
+
+    @contextmanager
+    def taken_away(self) -> Iterator[Disk]:
+        """Gives the disk for the next start. No write in this context reaches that one."""
+        successor = Disk()
+        successor._values.update(self._values)
+        successor._place, self._place = self._place, None
+        if successor._place is None:
+            yield successor
+            return
+        # The node may hold paths and open files, so its successor gets copies at the same paths.
+        folder, kept = successor.folder, successor.folder.with_name("kept")
+        shutil.copytree(folder, kept, symlinks=True)
+        yield successor
+        shutil.rmtree(folder, ignore_errors=True)
+        shutil.copytree(kept, folder, symlinks=True, dirs_exist_ok=True)
+        shutil.rmtree(kept)
 
 
 class Node(Protocol):
     """A node.
 
     Each method is one atomic step: when it returns, the node has written to its disk what a crash
-    must not take.
+    must not take. A node may also have `applied`, the list of the commands in its state machine,
+    and a method `close()`. Ionian calls that after a crash and at the end of a run.
 
     Attributes:
         term: currentTerm.
@@ -48,7 +73,7 @@ class Node(Protocol):
         role: "follower", "candidate" or "leader".
         commit_index: commitIndex.
         log: The entries from index 1 on, each a pair of its term and its command. A command is
-            text.
+            text, or None for a no-op.
     """
 
     term: int

@@ -2,16 +2,49 @@
 
 from __future__ import annotations
 
-import traceback
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, suppress
+from dataclasses import replace
 from random import Random
 from typing import Any
 
+from conformance.making.cluster import Play, hurried
+from conformance.making.outcome import Outcome
 from conformance.making.runs import Runs
+from conformance.own_raft.applied import APPLIED
 from conformance.own_raft.cluster import OwnRaftCluster
+from conformance.own_raft.following import Entangled
+from conformance.own_raft.lives import one_run_at_a_time
 from conformance.own_raft.situations import SITUATIONS
-from model_check.behaviour.explain import shown_place
+from conformance.own_raft.values import described
 from spec.any_raft import AnyRaft
 from spec.language.errors import IonianError
+
+_ENTANGLED = "entangled runs"
+_LONGEST_TIMEOUT = 150
+"""With longer election timeouts, in ticks, a correct cluster would seem stuck."""
+_MOST_TICKS = 10_000
+
+
+class _OwnRuns(Runs):
+    def surroundings(self) -> AbstractContextManager[None]:
+        return one_run_at_a_time()
+
+    def _outcomes(self, seed: int, nodes: int) -> Iterator[Outcome]:
+        """If a mistake has entangled a run, a later run shows it plainly."""
+        for outcome in super()._outcomes(seed, nodes):
+            if outcome.failure is not None and isinstance(outcome.failure.error, Entangled):
+                yield replace(outcome, failure=None, covered=Counter([_ENTANGLED]))
+            else:
+                yield outcome
+
+    def refuse_unjudged(self, covered: Counter[str]) -> None:
+        if covered[_ENTANGLED]:
+            raise IonianError(
+                f"{self.make_node} handles several messages in one event, and Ionian cannot tell "
+                "their order; handle each in `receive`, or send each reply before the next begins"
+            )
 
 
 def runs_of(make_node: str, progress: bool = False) -> Runs:
@@ -20,23 +53,16 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
     With `progress`, it gets the judge of progress that Ionian's own Raft gets.
     IonianError if there is no such function, or if its nodes lack something.
     """
-    try:
-        OwnRaftCluster(1, make_node=make_node)
-    except (IonianError, SyntaxError):
-        raise
-    except Exception as error:
-        frame = traceback.extract_tb(error.__traceback__)[-1]
-        place = shown_place(frame.filename, frame.lineno or 0)
-        if place.startswith("conformance/"):
-            place = f"{make_node} is called with (name, nodes, disk)"
-        raise IonianError(f"{place}: {type(error).__name__}: {error}") from None
+    with one_run_at_a_time():
+        _try_a_node(make_node)
+        _refuse_slow_timers(make_node)
 
     def draw_settings(random: Random) -> dict[str, Any]:
         if progress:
             return {"make_node": make_node, "progress": True}
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
-    return Runs(
+    return _OwnRuns(
         OwnRaftCluster,
         AnyRaft,
         draw_settings,
@@ -46,5 +72,41 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
         guided_runs=0,
         strained_runs=4 if progress else 0,
         make_node=make_node,
+        optional_checks={APPLIED: "applied commands (list them in the node's `applied`)"},
         proof="any-raft",
     )
+
+
+def _try_a_node(make_node: str) -> None:
+    try:
+        OwnRaftCluster(1, make_node=make_node)
+    except (IonianError, SyntaxError):
+        raise
+    except Exception as error:
+        place, _, what = described(error).partition(": ")
+        if place.startswith("conformance/"):
+            place = f"{make_node} is called with (name, nodes, disk)"
+        raise IonianError(f"{place}: {what}") from None
+
+
+def _refuse_slow_timers(make_node: str) -> None:
+    ticks = 0
+    with suppress(Exception), hurried():  # the runs report all else
+        cluster = OwnRaftCluster(3, make_node=make_node)
+        while not cluster.sent and cluster.calls < _MOST_TICKS:
+            cluster.tick(1)
+        ticks = cluster.calls if cluster.sent else 0
+    if ticks > _LONGEST_TIMEOUT:
+        found = f"{make_node} waits {ticks} ticks before it starts an election"
+        raise IonianError(f"{found}; make a tick longer, so that this takes at most about 20")
+
+
+def output_of(play: Play) -> list[str]:
+    """What the nodes of a user's Raft print and log in a run; nothing for any other run."""
+    if play.make is not OwnRaftCluster or not play.moves:
+        return []
+    with one_run_at_a_time():
+        cluster = OwnRaftCluster(play.nodes, play.seed, **play.settings)
+        with suppress(Exception):  # the failure that this run is about
+            cluster.call(play.moves)
+        return list(cluster.transcript)

@@ -25,6 +25,7 @@ from conformance.judging.progress import Stuck
 from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
 from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, STRAINED
+from conformance.own_raft.harness.skeleton import write_skeleton
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
 from ionian.report.caveats import uncovered
@@ -88,6 +89,11 @@ class _Name(click.Choice[str]):
     help="For your own Raft: demand service and a lasting leader while links stay cut.",
 )
 @click.option(
+    "--skeleton",
+    is_flag=True,
+    help="Write an adapter for an asyncio Raft into the new file that NAME names.",
+)
+@click.option(
     "--full",
     is_flag=True,
     help="For a run that diverges, also show it as Python, and the whole state.",
@@ -103,6 +109,7 @@ def refine_impl(
     seed: int | None,
     nodes: int | None,
     progress: bool,
+    skeleton: bool,
     full: bool,
     stats: bool,
     itf_file: Path | None,
@@ -131,6 +138,10 @@ def refine_impl(
     inconclusive.
     """  # noqa: D301  # \b is for click
     _check_options(against, same, seeds, seed)
+    if skeleton:
+        click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
+        click.echo(f"next: ionian refine impl {name} --seeds 2")
+        return 0
     _collect_garbage_rarely()
     campaign = Campaign(find_implementation(name, progress), nodes)
     chosen = range(seeds) if seed is None else [seed]
@@ -142,6 +153,7 @@ def refine_impl(
     else:
         with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
             campaign.go(chosen)
+    click.get_current_context().with_resource(campaign.subject.surroundings())
     result = campaign if refactor is None else refactor
     write_json(json_file, result.to_json())
     _write_run(itf_file, html_file, campaign)

@@ -16,6 +16,7 @@ from conformance.judging.progress import Stuck
 from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Effect, Play, as_call
 from conformance.making.outcome import Failure
+from conformance.own_raft.runs import output_of
 from impl import paxos, raft
 from ionian.report.check import put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
@@ -32,6 +33,7 @@ _FEWEST_EVENTS, _MOST_EVENTS = 3, 8
 """The number of lines for the last events. Earlier events are only counted."""
 _DIFFERENCES = 2
 _FRAMES = 3
+_PRINTED = 3
 
 
 def text(failure: Failure) -> str:
@@ -111,6 +113,7 @@ def print_failure(
     `full` prints the whole run as Python, and all differences.
     """
     error = failure.error
+    _print_output(out, output_of(failure.play), full=full)
     if failure.duty is not None:
         code = failure.duty.__code__
         put(
@@ -139,6 +142,15 @@ def print_failure(
     else:
         _print_evidence(out, error)
     put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
+
+
+def _print_output(out: Console, lines: Sequence[str], *, full: bool) -> None:
+    shown = lines if full else lines[-_PRINTED:]
+    if shown:
+        part = "" if len(shown) == len(lines) else " last (--full shows more)"
+        put(out, f"In this run, the nodes printed{part}:", 0, style="bold")
+    for line in shown:
+        put(out, line if full else line[: out.width - 2], 2)
 
 
 def _print_code(out: Console, failure: Failure) -> None:

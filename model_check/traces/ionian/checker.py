@@ -9,7 +9,8 @@ dissertation, section 10.2.1).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from operator import attrgetter
 from types import MappingProxyType
 from typing import Any
@@ -134,6 +135,22 @@ class TraceChecker:
             take_as_given(self.steps, line)
         elif line.message is not None:
             deliver(self.steps, line.message)
+
+    @contextmanager
+    def attempt(self, node: int) -> Iterator[None]:
+        """A context for lines of one node, without logged writes. A mismatch takes all back."""
+        steps = self.steps
+        mark, shown, sent = steps.run.mark(), steps.last_shown[node], len(steps.sent)
+        led, commits = steps.led[node].copy(), steps.news.commits.copy()
+        try:
+            yield
+        except TraceMismatch:
+            steps.run.back(mark)
+            steps.last_shown[node], steps.led[node], steps.news.commits = shown, led, commits
+            steps.idle[node].clear()
+            while len(steps.sent) > sent:
+                self._sent_at.pop(steps.sent.popitem()[0], None)
+            raise
 
     def _begin(self, line: Line) -> None:
         """Make `line` the line to which a mismatch refers."""

@@ -62,6 +62,13 @@ def _with(line: str, instead: str = "    def tick(self): return []") -> str:
             PLAIN.replace("0, []", "0, [1]"),
             'Node.log must be a list of (term, "command") pairs; got [1]',
         ),
+        (PLAIN.replace("0, []", "0, [(1, b'x')]"), "got the command b'x'. Show the text"),
+        (_with("    async def tick(self): pass"), "for asyncio, extend ionian.AsyncNode"),
+        (PLAIN + "    applied = [(1, 'x')]", "`applied` must list the commands"),
+        (
+            _with("    def tick(self): return [{'own': lambda: 0}]"),
+            "a message cannot be copied to its receiver",
+        ),
         (
             _with("    def tick(self): return 3"),
             "raft.py:5: Node.tick must return a list of messages; it returned 3",

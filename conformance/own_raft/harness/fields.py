@@ -1,0 +1,77 @@
+"""Finds the fields of Figure 2 in a user's messages and entries, whatever their classes are."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from functools import cache
+from typing import Any
+
+from model_check.traces.ionian.lines import MESSAGES
+from spec.language.errors import IonianError
+
+_KINDS = ("request_vote", "append_entries", "vote_reply", "append_reply")
+_FIX = (
+    'Say what your fields mean, as in names = {{"yours": "{}"}}. '
+    "For a message outside Figure 2, let `show` return None"
+)
+
+
+@cache
+def _snake_case(name: object) -> str:
+    return re.sub(r"(?<=[a-z])(?=[A-Z])", "_", str(name)).lower()
+
+
+def fields_of(thing: Any, names: Mapping[str, str]) -> dict[str, Any]:
+    """The fields of a dict or a record. `names` translates some, and `aB` is the same as `a_b`."""
+    if not isinstance(thing, Mapping):
+        own = getattr(thing, "_fields", None) or getattr(thing, "__dataclass_fields__", None)
+        own = own or getattr(thing, "__dict__", None) or getattr(thing, "__slots__", ())
+        thing = {name: getattr(thing, name) for name in own}
+    return {names.get(name) or _snake_case(name): value for name, value in thing.items()}
+
+
+def pairs_of(entries: Any, names: Mapping[str, str]) -> list[Any]:
+    """Entries as pairs of term and command. Raises IonianError."""
+    return [entry if type(entry) in (tuple, list) else _pair(entry, names) for entry in entries]
+
+
+def _pair(entry: Any, names: Mapping[str, str]) -> tuple[object, object]:
+    try:
+        return entry.term, entry.command
+    except AttributeError:
+        found = fields_of(entry, names)
+    for name in {"term", "command"} - found.keys():
+        fix = f'say which field that is, as in names = {{"yours": "{name}"}}'
+        raise IonianError(f"the entry {entry!r:.80} has no `{name}`; {fix}")
+    return found["term"], found["command"]
+
+
+def as_message(method: str, found: Mapping[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
+    """A message of the kind whose fields it has. Raises IonianError."""
+    kind = max(_KINDS, key=lambda kind: len(MESSAGES[kind].keys() & found) / len(MESSAGES[kind]))
+    if kind == "append_reply" and not found.get("success", True):
+        found = {**found, "match_index": 0}
+    message = _of_kind(kind, f"the message of {method!r}", found)
+    if kind == "append_entries":
+        message["entries"] = pairs_of(message["entries"] or (), names)
+    return message
+
+
+def as_reply(method: str, found: Mapping[str, Any], request: Mapping[str, Any]) -> dict[str, Any]:
+    """The reply to a call. Raises IonianError."""
+    what = f"the reply to {method!r}"
+    if request["kind"] == "request_vote":
+        granted = {"vote_granted": found["success"]} if "success" in found else {}
+        return _of_kind("vote_reply", what, {**granted, **found})
+    # The reply of Figure 2 does not say what it acknowledges, because the caller knows.
+    held = request["prev_log_index"] + len(request["entries"]) if found.get("success") else 0
+    return _of_kind("append_reply", what, {**found, "match_index": held})
+
+
+def _of_kind(kind: str, what: str, found: Mapping[str, Any]) -> dict[str, Any]:
+    wanted = "term", *MESSAGES[kind]
+    if missing := [name for name in wanted if name not in found]:
+        has = f"it has {', '.join(found) or 'no fields'}"
+        raise IonianError(f"{what} lacks {', '.join(missing)}; {has}. {_FIX.format(missing[0])}")
+    return {"kind": kind} | {name: found[name] for name in wanted}

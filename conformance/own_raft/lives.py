@@ -1,0 +1,34 @@
+"""Ends the nodes of each run when the next run begins."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+
+from conformance.own_raft.output import output_kept
+
+_ends: list[ExitStack] = []
+"""What ends the present run; empty outside `one_run_at_a_time`."""
+
+
+@contextmanager
+def one_run_at_a_time() -> Iterator[None]:
+    """In this context, a new cluster closes the one before it, and no node reaches the terminal."""
+    if _ends:
+        yield
+        return
+    with output_kept():
+        _ends.append(ExitStack())
+        try:
+            yield
+        finally:
+            _ends.pop().close()
+            gc.collect()  # the tasks of a node without `close` complain when they are freed
+
+
+def begin_run(close: Callable[[], None]) -> None:
+    """A cluster is about to make its nodes."""
+    for end in _ends:
+        end.close()
+        end.callback(close)

@@ -1,0 +1,110 @@
+"""Keeps what a user's nodes print and log, so that a report can show it for one run alone."""
+
+from __future__ import annotations
+
+import gc
+import logging
+import sys
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from threading import local
+from typing import TextIO, cast
+
+_MOST_LINES = 1_000
+_LONGEST_LINE = 2_000
+
+
+class _Present(local):
+    """Who runs now. Another thread draws the line of progress meanwhile."""
+
+    voice: Voice | None = None
+    is_kept = False
+    is_collecting = False
+
+
+_present = _Present()
+
+
+class Transcript(deque[str]):
+    """The last lines of a run, each with the name of its node."""
+
+    def __init__(self) -> None:
+        super().__init__(maxlen=_MOST_LINES)
+
+
+class Voice:
+    """A context in which all output is that of one node."""
+
+    def __init__(self, name: str, transcript: Transcript) -> None:
+        self._name, self._transcript = name, transcript
+        self._begun = ""
+
+    def __enter__(self) -> None:
+        _present.voice = self
+
+    def __exit__(self, *_: object) -> None:
+        _present.voice = None
+        if self._begun:
+            self.write("\n")
+
+    def write(self, text: str) -> None:
+        """Add to the transcript."""
+        *lines, self._begun = (self._begun + text).split("\n")
+        self._transcript.extend(f"{self._name}: {line[:_LONGEST_LINE]}" for line in lines)
+
+
+class _Stream:
+    """Stands for a standard stream. A logger may keep it from the time of its import."""
+
+    def __init__(self, real: TextIO) -> None:
+        self._real = real
+
+    def write(self, text: str) -> int:
+        return len(text) if _keeps(text) else self._real.write(text)
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._real, name)
+
+
+def _keeps(text: str) -> bool:
+    """What Python's collector prints comes from former nodes, and belongs to no run."""
+    if not _present.is_kept or _present.is_collecting:
+        return _present.is_kept
+    if _present.voice is not None:
+        _present.voice.write(text)
+    return _present.voice is not None
+
+
+@contextmanager
+def output_kept() -> Iterator[None]:
+    """Outside this context, nodes print as usual, so a debugger works in a pasted run."""
+    call_handlers, unraisable = logging.Logger.callHandlers, sys.unraisablehook
+
+    def log(self: logging.Logger, record: logging.LogRecord) -> None:
+        if not _keeps(f"{_text_of(record)}\n"):
+            call_handlers(self, record)
+
+    def collecting(phase: str, _: object) -> None:
+        _present.is_collecting = phase == "start"
+
+    out, err = cast("TextIO", _Stream(sys.stdout)), cast("TextIO", _Stream(sys.stderr))
+    logging.Logger.callHandlers = log  # type: ignore[method-assign]  # no filter sees all loggers
+    sys.unraisablehook = sys.__unraisablehook__  # it prints, whereas pytest's collects warnings
+    gc.callbacks.append(collecting)
+    _present.is_kept = True
+    try:
+        with redirect_stdout(out), redirect_stderr(err):
+            yield
+    finally:
+        _present.is_kept = False
+        gc.callbacks.remove(collecting)
+        sys.unraisablehook = unraisable
+        logging.Logger.callHandlers = call_handlers  # type: ignore[method-assign]  # as it was
+
+
+def _text_of(record: logging.LogRecord) -> str:
+    try:
+        return logging.Formatter().format(record)
+    except (TypeError, ValueError, KeyError):  # a slip in a log call stops no real node
+        return str(record.msg)

@@ -1,0 +1,170 @@
+"""A Raft for asyncio gets the right verdict, and a slip in its adapter gets none."""
+
+import re
+import time
+
+import pytest
+
+from conformance.judging.progress import Stuck, World
+from conformance.making.situations import pass_time
+from conformance.own_raft import OwnRaftCluster
+from conformance.own_raft.applied import APPLIED
+from conformance.own_raft.loading import load, reference_to
+from conformance.own_raft.runs import runs_of
+from ionian import AsyncNode, IonianError, assert_conforms
+from ionian.cli.main import run
+from tests.conformance.own_raft import changed_asyncio_rafts as rafts
+from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
+from tests.conformance.own_raft.changed_rafts import EXAMPLE
+
+
+def first_error(node, seeds=6):
+    runs = runs_of(reference_to(node))
+    with runs.surroundings():
+        for seed in range(seeds):
+            outcome = runs.chaos(seed, 3, count=600)
+            if outcome.failure:
+                return outcome.failure.error
+            assert outcome.covered[APPLIED]
+    return None
+
+
+@pytest.mark.parametrize(
+    "server", [rafts.Server, rafts.SlowDisk, rafts.AwaitsFirst, rafts.WipesItsFileAtExit]
+)
+def test_correct_habits_conform_in_silence(server, capsys, caplog):
+    clock = time.monotonic
+    assert first_error(adapted(server), seeds=2) is None
+    assert (*capsys.readouterr(), caplog.text) == ("", "", "")
+    assert time.monotonic is clock
+
+
+@pytest.mark.parametrize(
+    ("server", "why"),
+    [
+        (rafts.SavesInTheBackground, "comes up with"),
+        (rafts.VotesTwiceAndLate, "vote"),
+        (rafts.SkipsAnEntry, r"applied entry \d+ .*, but skipped entry"),
+        (rafts.AppliesTwice, "a second time"),
+        (rafts.AppliesAtOnce, "which is not committed"),
+    ],
+)
+def test_a_mistake_gets_its_reason(server, why):
+    assert re.search(why, first_error(adapted(server), seeds=12).reason.why)
+
+
+@pytest.mark.parametrize("progress", [False, True])
+def test_the_state_machine_must_keep_up(progress):
+    node = reference_to(adapted(rafts.AppliesAllButTheLast))
+    c = OwnRaftCluster(1, make_node=node, progress=progress)
+    with pytest.raises(Stuck, match=r"has committed entry \d+, but did not apply it"):
+        c.recover(World())
+    c.close()
+
+
+def test_an_error_in_a_task_fails_the_run():
+    assert repr(first_error(adapted(rafts.FailsInATask))) == "KeyError('nobody')"
+
+
+@pytest.mark.parametrize(
+    ("node", "message"),
+    [
+        (AsyncNode, "add `async def start(self)`"),
+        (changed(names={}), "the reply to 'request_vote' lacks vote_granted; it has term, ok"),
+        (changed(state=lambda self: self.raft.term), "Node.state must return term, voted_for"),
+        (changed(state=lambda self: self.raft.terms), "no attribute 'terms'; correct Node.state"),
+        (changed(state=lambda self: (0, None, "follower", 0, self.raft.log)), "a placeholder"),
+        (changed(handle=lambda self, request: None), "Ionian calls start(), handle(sender,"),
+        (changed(tick_seconds=0.001), "make a tick longer"),
+        (adapted(rafts.Spins), "the node's tasks never wait"),
+        (adapted(rafts.Listens), "the loop's `create_server`, but this loop has no I/O"),
+        (rafts.Compacts, "switch compaction off"),
+    ],
+)
+def test_a_limit_of_the_harness_is_no_divergence(node, message):
+    with pytest.raises(IonianError, match=re.escape(message)):
+        first_error(node)
+
+
+class OneWay(AsyncNode):
+    """small_raft.py behind an inbox that it empties from time to time."""
+
+    async def start(self):
+        self.raft, self.inbox = load(f"{EXAMPLE}:Node")(self.name, self.nodes, self.disk), []
+        while True:
+            await rafts.asyncio.sleep(1)
+            while self.inbox:
+                self.post(self.raft.receive(self.inbox.pop(0)))
+            self.post(self.raft.tick())
+
+    def post(self, messages):
+        for m in messages:
+            self.send(m["to"], m["kind"], m)
+
+    def handle(self, sender, method, request):
+        self.inbox.append(request)
+
+    def submit(self, command):
+        self.raft.propose(command)
+
+    def state(self):
+        raft = self.raft
+        return raft.term, raft.voted_for, raft.role, raft.commit_index, raft.log
+
+
+class Batches(load(f"{EXAMPLE}:Node")):
+    """The same without the harness, so Ionian sees only the end of each tick."""
+
+    inbox = ()
+
+    def receive(self, message):
+        self.inbox += (message,)
+
+    def tick(self):
+        inbox, self.inbox, receive = self.inbox, (), super().receive
+        return [*(reply for m in inbox for reply in receive(m)), *super().tick()]
+
+
+@pytest.mark.parametrize("node", [OneWay, Batches])
+def test_many_messages_may_take_effect_in_one_later_event(node):
+    runs = runs_of(reference_to(node))
+    with runs.surroundings():
+        outcome = runs.chaos(1, 3, count=600)
+    assert outcome.failure is None
+    assert not outcome.covered[APPLIED]
+
+
+def test_a_crashed_node_writes_nothing_and_each_node_is_closed():
+    closed = []
+
+    class Closes(load(f"{EXAMPLE}:Node")):
+        def close(self):
+            closed.append(self.name)
+            self.disk.clear()
+
+    c = OwnRaftCluster(2, make_node=reference_to(Closes))
+    pass_time(c, [1, 2], 25)
+    c.crash(1)
+    c.restart(1)
+    assert c.hosts[1].own.term > 0
+    c.close()
+    assert closed == ["n1", "n1", "n2"]
+
+
+@pytest.mark.slow
+def test_the_check_from_pytest_shows_the_output_of_its_run_alone(capsys):
+    assert assert_conforms(Node, seeds=1, nodes=1).runs
+    with pytest.raises(AssertionError, match="a second time") as failed:
+        assert_conforms(adapted(rafts.AppliesTwice), nodes=1)
+    assert str(failed.value).count("n1: leading term") == 1
+    assert capsys.readouterr() == ("", "")
+
+
+def test_a_skeleton_is_short_and_overwrites_nothing(tmp_path, capsys):
+    command = ["refine", "impl", f"{tmp_path / 'adapter.py'}:Mine", "--skeleton"]
+    assert run(command) == 0
+    text = (tmp_path / "adapter.py").read_text()
+    assert "Mine" in compile(text, "adapter.py", "exec").co_names
+    assert len(re.findall(r"^ *\w", text, re.MULTILINE)) <= 20
+    assert run(command) == 2
+    assert "File exists; name a new file" in capsys.readouterr().err
