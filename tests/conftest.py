@@ -13,6 +13,7 @@ from hypothesis import settings
 
 sys.path.insert(0, str(Path(__file__).parent))
 from spec_files import load
+from tiers import knows_the_inside, may_depend_on_the_inside
 
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
@@ -33,10 +34,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
+def _is_plain(config):
+    names_no_file = config.args_source is pytest.Config.ArgsSource.TESTPATHS
+    return names_no_file and config.option.markexpr == "not long" and not config.option.keyword
+
+
+def pytest_ignore_collect(collection_path, config):
+    is_test = collection_path.name.startswith("test_")
+    return (is_test and _is_plain(config) and knows_the_inside(collection_path)) or None
+
+
+def pytest_itemcollected(item):
+    if may_depend_on_the_inside(item.path, "monkeypatch" in item.fixturenames):
+        item.add_marker("slow")
+
+
 def pytest_collection_modifyitems(config, items):
     """A plain `pytest` leaves the second tier out. Any choice of tests includes it."""
-    names_no_file = config.args_source is pytest.Config.ArgsSource.TESTPATHS
-    if names_no_file and config.option.markexpr == "not long" and not config.option.keyword:
+    if _is_plain(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [i for i in items if not i.get_closest_marker("slow")]
 

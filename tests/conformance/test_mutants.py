@@ -37,6 +37,9 @@ def test_a_planted_mistake_is_found(mutant):
     """Within a minute, shrinking included."""
     found = catch(mutant)
     assert found is not None, "it survives"
+    misfits = ("NameError", "UnboundLocalError", "AttributeError")
+    raised = found.result["divergence"].get("error", "")
+    assert not raised.startswith(misfits), "the mistake no longer fits the code"
     assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
         "only the run of a duty is not shortened"
     )
@@ -46,7 +49,7 @@ def test_a_planted_mistake_is_found(mutant):
 
 
 def test_the_function_of_every_mistake_exists():
-    """So the plain tests show that it is gone, and not only the long ones."""
+    """So the second tier shows that it is gone, and not only the long ones."""
     assert all(callable(mutant.find()) for mutant in everyone())
 
 

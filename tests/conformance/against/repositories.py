@@ -9,6 +9,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from tests.conformance.quoting import requoted
+
 ROOT = Path(__file__).parents[3]
 
 
@@ -56,6 +58,7 @@ class Repository:
     def edit(self, file: str, old: str, new: str) -> None:
         path = self.folder / file
         source = path.read_text()
+        old, new = requoted(source, old, new)
         assert old in source, f"{file} has no {old!r} any more"
         path.write_text(source.replace(old, new))
 

@@ -41,7 +41,7 @@ class WipesItsFileAtExit(Server):
         try:
             await super().run()
         finally:
-            print("goodbye")
+            print("goodbye")  # noqa: T201  # no test may see it
             self.path.write_text("[0, null, [[0, null]]]")
 
 

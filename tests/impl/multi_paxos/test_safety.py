@@ -28,9 +28,9 @@ from impl.multi_paxos import (
     WhatWasVoted,
 )
 from impl.multi_paxos import config as multi_config
+from impl.multi_paxos import node as core
 from impl.multi_paxos.leadership import Candidacy, Leadership
 from impl.multi_paxos.log import Log
-from impl.multi_paxos.node import _HANDLERS
 from impl.multi_paxos.reads import QuorumReads
 from impl.paxos.ballot import Ballot
 
@@ -87,7 +87,7 @@ def forget_promises(patch: Patch) -> None:
         self._handed_max_bal = self.max_bal
 
     real = Node._prepare
-    patch.setitem(_HANDLERS, Prepare, prepare)
+    patch.setitem(core._HANDLERS, Prepare, prepare)
 
 
 def forget_votes(patch: Patch) -> None:
@@ -99,7 +99,7 @@ def forget_votes(patch: Patch) -> None:
         self._out.votes = votes
 
     real = Node._accept
-    patch.setitem(_HANDLERS, Accept, accept)
+    patch.setitem(core._HANDLERS, Accept, accept)
 
 
 def use_a_ballot_twice(patch: Patch) -> None:
@@ -172,7 +172,7 @@ def acknowledge_at_once(patch: Patch) -> None:
         self._out.messages_after_write = []
 
     real = Node._accept
-    patch.setitem(_HANDLERS, Accept, accept)
+    patch.setitem(core._HANDLERS, Accept, accept)
 
 
 def commit_over_gaps(patch: Patch) -> None:
@@ -222,7 +222,7 @@ def read_what_is_known_to_be_chosen(patch: Patch) -> None:
     def what_was_voted(self: Node, m: Any) -> None:
         self._out.messages.append(VotedUpTo(self.config.id, m.sender, m.context, self.commit_index))
 
-    patch.setitem(_HANDLERS, WhatWasVoted, what_was_voted)
+    patch.setitem(core._HANDLERS, WhatWasVoted, what_was_voted)
 
 
 def take_the_last_answer(patch: Patch) -> None:

@@ -81,21 +81,17 @@ def test_the_last_entry_that_may_agree_is_found_by_term(index, term, found):
     assert log_of([1, 1, 2, 2], [3, 3])[0].last_match_candidate(index, term) == found
 
 
-def test_terms_are_searched_in_logarithmic_time():
+def test_terms_are_searched_in_logarithmic_time(monkeypatch):
     log, storage = log_of([1] * 100_000 + [2] * 100_000)
     asked = 0
     term = storage.term
 
-    class Counting:
-        def __getattr__(self, name):
-            return getattr(storage, name)
+    def counting(_, index):
+        nonlocal asked
+        asked += 1
+        return term(index)
 
-        def term(self, index):
-            nonlocal asked
-            asked += 1
-            return term(index)
-
-    log._storage = Counting()
+    monkeypatch.setattr(type(storage), "term", counting)
     assert log.last_match_candidate(200_000, 1) == 100_000
     assert asked < 20
 

@@ -68,13 +68,13 @@ def test_a_lost_acknowledgement_of_a_snapshot_is_made_up_for_by_the_next_heartbe
     assert leader.progress[3].flow is Flow.REPLICATE
 
 
-def test_while_storage_has_no_snapshot_the_heartbeats_go_on_trying():
+def test_while_storage_has_no_snapshot_the_heartbeats_go_on_trying(monkeypatch):
     c, _ = compacted_leader()
-    held, c.storages[1]._snapshot = c.storages[1]._snapshot, None
+    monkeypatch.setattr(type(c.storages[1]), "snapshot", lambda _: None)
     c.heal()
     c.tick(1, 3)
     assert c.applied[3] == []
-    c.storages[1]._snapshot = held
+    monkeypatch.undo()
     c.tick(1, 2)
     assert c.applied[3] == c.applied[1]
 
