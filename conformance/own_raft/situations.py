@@ -81,6 +81,30 @@ def acknowledgement_of_replaced_entries(c: OwnRaftCluster, leader: int, other: i
     c.deliver_all(other, leader)
 
 
+def votes_just_after_their_election(c: OwnRaftCluster, _: int, other: int) -> None:
+    """A candidate's votes arrive as soon as it has begun its next election.
+
+    Its calls have not timed out yet.
+    """
+    c.calm(2)
+    _stand(c, other)
+    for n in rest(c, other):
+        c.deliver_all(other, n)
+        c.tick(n)
+    _stand(c, other)
+    for n in rest(c, other):
+        c.deliver_all(n, other)
+
+
+def _stand(c: OwnRaftCluster, n: int) -> None:
+    node = c.hosts[n].node
+    if node is not None:
+        term = node.current_term
+        for _ in range(situations.MOST_TICKS):
+            if node.current_term == term:
+                c.tick(n)
+
+
 _IMPOSSIBLE = (
     situations.read_kept_over_a_loss_of_leadership,
     situations.overlapping_reads,
@@ -90,5 +114,10 @@ _IMPOSSIBLE = (
 """A user's node gets no reads, and each of its events ends with its write."""
 _OF_LOGS = [situation for situation in situations.SITUATIONS if situation not in _IMPOSSIBLE]
 
-SITUATIONS = (*_OF_LOGS, many_refusals_at_once, acknowledgement_of_replaced_entries)
+SITUATIONS = (
+    *_OF_LOGS,
+    many_refusals_at_once,
+    acknowledgement_of_replaced_entries,
+    votes_just_after_their_election,
+)
 """All situations of a user's Raft."""

@@ -129,7 +129,8 @@ class Reader:
             raise IonianError(f"{must}; got {given!r:.80}") from None
         if entries == checked:
             return checked
-        for term, command in entries:
+        is_longer = entries[: len(checked)] == checked
+        for term, command in entries[len(checked) if is_longer else 0 :]:
             if type(term) is not int or term < 1:
                 fix = "Terms begin with 1; leave out a placeholder at index 0"
                 raise IonianError(f"{must}; got the term {term!r:.40}. {fix}")

@@ -2,6 +2,7 @@
 
 import asyncio
 import random
+from contextlib import suppress
 from pathlib import Path
 
 from conformance.own_raft.loading import load
@@ -56,6 +57,14 @@ class VotesTwiceAndLate(Server):
         async with self.lock:
             self.vote = request.candidate if request.term == self.term else self.vote
         return await super().request_vote(request)
+
+
+class CountsOldVotes(Server):
+    async def ask(self, peer, request):
+        with suppress(OSError):
+            reply = await self.call(peer, "request_vote", request)
+            if reply.ok and self.role.name == "CANDIDATE":
+                await self.count_vote(peer)
 
 
 class SkipsAnEntry(Server):

@@ -6,11 +6,13 @@ import time
 import pytest
 
 from conformance.judging.progress import Stuck, World
+from conformance.judging.violation import RefinementViolation
 from conformance.making.situations import pass_time
 from conformance.own_raft import OwnRaftCluster
 from conformance.own_raft.applied import APPLIED
 from conformance.own_raft.loading import load, reference_to
 from conformance.own_raft.runs import runs_of
+from conformance.own_raft.situations import votes_just_after_their_election
 from ionian import AsyncNode, IonianError, assert_conforms
 from ionian.cli.main import run
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
@@ -59,6 +61,14 @@ def test_the_state_machine_must_keep_up(progress):
     c = OwnRaftCluster(1, make_node=node, progress=progress)
     with pytest.raises(Stuck, match=r"has committed entry \d+, but did not apply it"):
         c.recover(World())
+    c.close()
+
+
+def test_a_vote_may_arrive_just_after_its_election():
+    c = OwnRaftCluster(3, make_node=reference_to(adapted(rafts.CountsOldVotes)))
+    with pytest.raises(RefinementViolation) as refused:
+        votes_just_after_their_election(c, 1, 2)
+    assert "majority" in refused.value.reason.rule
     c.close()
 
 
