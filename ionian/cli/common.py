@@ -20,7 +20,6 @@ from ionian.cli.files import result_options, together, write_counterexample, wri
 from ionian.cli.long_search import former_defaults
 from ionian.report.check import console, print_next
 from model_check.behaviour import itf
-from model_check.behaviour.edge import blaming_set_order
 from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.progress import live_line, verdict_is_known
@@ -172,8 +171,7 @@ class SpecCommand(click.Command):
             ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts")
         )
         _refuse_idle_rules(ctx.params["protocol"])
-        with blaming_set_order(ctx.params["protocol"]):
-            return super().invoke(ctx)
+        return super().invoke(ctx)
 
 
 def _refuse_idle_rules(protocol: Protocol) -> None:

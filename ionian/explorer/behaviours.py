@@ -36,7 +36,7 @@ class Behaviours:
     def beginning(self, address: Address) -> Trace:
         """What comes before the path of an address: an initial state."""
         protocol = self.protocol(address)
-        starts = protocol.initial_states()
+        starts = protocol.initial_states(any_history=True)
         if address.start >= len(starts):
             raise IonianError(
                 f"`start` is {address.start}; {protocol.ir.name} has {len(starts)} initial states, "
@@ -76,7 +76,7 @@ class Behaviours:
         as far as they are possible under the scope and the rules of `root`.
         """
         protocol = self.protocol(root)
-        starts = protocol.initial_states()
+        starts = protocol.initial_states(any_history=True)
         state = initial if initial in starts else starts[0]
         path: list[Move] = []
         for step in steps:

@@ -58,7 +58,7 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
         "causes": _causes(behaviours, address, ends.name) if ends else "",
         "for_ever": "" if whole.loop is None else for_ever(whole.loop, address.length),
         "never": words(broken_by_loop(protocol, whole)),
-        "starts": len(protocol.initial_states()) if not address.length else 1,
+        "starts": len(protocol.initial_states(any_history=True)) if not address.length else 1,
         "task": task,
         "first": task.start.length if task else 0,
         "done": sequel.is_over(whole.states[address.at]) if sequel else reached,

@@ -26,9 +26,8 @@ def assert_holds(
 
     `options` are those of `check`. Raises AssertionError with the whole report if a property is
     violated, if the search did not finish, or if the search reached too little: a witness was not
-    reached, an action was never possible because of the scope, the first condition of a `@leads_to`
-    was never true, or unread history ended a run before a violation. `unreached` names those for
-    which this is fine.
+    reached, an action was never possible because of the scope, or the first condition of a
+    `@leads_to` was never true. `unreached` names those for which this is fine.
     """
     __tracebackhide__ = True
     protocol = searchable(spec, scope)
@@ -37,15 +36,11 @@ def assert_holds(
     failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
     if not result or missed:
-        what = (
-            "the scope hides runs that matter to"
-            if result.needs_history in missed
-            else "never reached"
-        )
         found = (
             result.verdict
             if not result
-            else f"{what} {', '.join(missed)}. Raise the scope, or allow it: unreached={missed}"
+            else f"never reached {', '.join(missed)}. "
+            f"Raise the scope, or allow it: unreached={missed}"
         )
         text = io.StringIO()
         print_result(console(text), result)

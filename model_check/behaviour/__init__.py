@@ -43,6 +43,7 @@ Also in this folder:
 - `caveats.py`, `spec_caveats.py`: what a verdict does not cover; the part that lies in the spec.
 - `no_effect.py`, `redefined.py`, `switches.py`: what has no effect, is replaced, or is off.
 - `deadlock.py`, `edge.py`: explains a deadlock, and tells it from the edge of the scope.
+- `overflow.py`: the verdict of a search whose history outgrows the scope.
 - `senders.py`: which step sent a message in a channel.
 - `fairness.py`, `endless.py`: fairness conditions, and loops that violate liveness.
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.

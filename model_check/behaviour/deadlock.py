@@ -2,27 +2,63 @@
 
 from __future__ import annotations
 
-from model_check.behaviour.edge import needs_larger_scope, with_room
-from model_check.behaviour.evaluation import DEADLOCK, attempts, may_end
+from contextlib import suppress
+
+from model_check.behaviour.edge import guard_follows_store, sorts_passed
+from model_check.behaviour.evaluation import DEADLOCK, may_end, outcome
 from model_check.behaviour.explain import Explanation, shown_place
-from model_check.behaviour.refusal import refusal
-from spec.language import Protocol, State, ir
+from model_check.behaviour.refusal import nearest_of
+from spec.language import NotEnabled, Protocol, State, Step, ir
+from spec.language.edge.running import UNDEFINED
 from spec.language.errors import LeavesScope
+from spec.language.values import SparseMap
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:
-    """Whether no step is possible in a state, not even in a larger scope,
+    """Whether guards forbid every step in a state,
     and the spec does not say that it may end there.
     """
     if may_end(protocol, state):
         return False
-    leaving = set()
-    for step, after in attempts(protocol, state):
-        if isinstance(after, State):
-            return False
-        if isinstance(after, LeavesScope):
-            leaving.add(step.action)
-    return not any(needs_larger_scope(protocol, state, name) for name in leaving)
+    steps = (step for act in protocol.ir.actions for step in protocol.choices(act, state))
+    return all(_failed_guard(protocol, state, step) for step in steps)
+
+
+def _failed_guard(protocol: Protocol, state: State, step: Step) -> NotEnabled | None:
+    """Why a guard forbids a step. None if the step is possible, or only leaves the scope."""
+    found = outcome(protocol, state, step)
+    if not isinstance(found, LeavesScope):
+        return None if isinstance(found, State) else found
+    if not guard_follows_store(protocol.ir, protocol.ir.action(step.action)):
+        return None
+    frame = protocol.frame(state, frozenset(v.name for v in protocol.ir.variables if v.keys))
+    for name, entry in _untouched_entries(protocol).items():
+        vars(frame)[name] = SparseMap(dict(state[name].items()), entry)
+    try:
+        with suppress(*UNDEFINED):
+            getattr(frame, step.action)(*(value for _, value in step.arguments))
+    except NotEnabled as failure:
+        return failure
+    return None
+
+
+def _untouched_entries(protocol: Protocol) -> dict[str, object]:
+    """The maps whose entries beyond the scope are known: only `init` sets all, and alike."""
+    spec = protocol.ir
+    passed = sorts_passed(*spec.actions)
+    maps = {
+        s.variable
+        for s in spec.init.body
+        if isinstance(s, ir.Store) and isinstance(s.value, ir.MapComprehension)
+        if passed.intersection(spec.variable(s.variable).keys)
+        if not any(isinstance(node, ir.Name) for node in ir.walk(s.value, False))
+    }
+    for node in ir.walk_all(spec.actions if maps else ()):
+        if isinstance(node, ir.ForEach) or (isinstance(node, ir.Store) and not node.keys):
+            maps -= ir.written(node)
+    first = protocol.initial_states(any_history=True) if maps else []
+    entries = {name: {entry for s in first for _, entry in s[name].items()} for name in maps}
+    return {name: found.pop() for name, found in entries.items() if len(found) == 1}
 
 
 def explain_deadlock(protocol: Protocol, state: State) -> Explanation:
@@ -49,8 +85,9 @@ def _need(protocol: Protocol, state: State, action: ir.Action) -> tuple[str, str
     Of several steps, the one that gets furthest in the text.
     """
     refusals = [
-        refusal(with_room(protocol, state, step), state, step)
+        nearest_of(protocol, state, {step: failure})
         for step in protocol.choices(action, state)
+        if (failure := _failed_guard(protocol, state, step))
     ]
     if not refusals:
         # Only a set of the state can be empty.

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from model_check.behaviour.evaluation import guarded
+from model_check.behaviour.history import unread_history
 from model_check.behaviour.trace import Trace
 from spec.language import Protocol, State, ir
 from spec.language.context import activate
@@ -39,7 +40,7 @@ class Instance:
         """A state of the loop in which the predicate is false,
         if the endless behaviour violates the property. Else None.
         """
-        if trace.loop is None or trace.states[trace.loop] != trace.states[-1]:
+        if trace.loop is None or not self._alike(trace.states[trace.loop], trace.states[-1]):
             return None
         states, loop = trace.states, trace.loop
         premises, holds = zip(*map(self.truth, states), strict=True)
@@ -55,6 +56,11 @@ class Instance:
                     premise and not any(holds[min(i, loop) :]) for i, premise in enumerate(premises)
                 )
         return states[loop + holds[loop:].index(False)] if violated else None
+
+    def _alike(self, one: State, other: State) -> bool:
+        """Whether two states differ only in history that the property does not depend on."""
+        unread = unread_history(self.protocol.ir, self.property)
+        return all(value == other[name] or name in unread for name, value in one.items())
 
 
 def instances(protocol: Protocol, *properties: ir.Property) -> list[Instance]:

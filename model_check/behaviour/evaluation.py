@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import spec.language
+from model_check.behaviour.edge import history_as_bound
 from spec.language import (
     Map,
     NotEnabled,
@@ -32,7 +33,8 @@ from spec.language import (
     Window,
     ir,
 )
-from spec.language.protocol import kind_names, with_variables_of
+from spec.language.edge.running import UNDEFINED
+from spec.language.protocol import kind_names, with_variables_of, within_scope
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -49,11 +51,8 @@ from spec.language.types import (
 from spec.language.values import SparseMap, Undefined, show
 
 _LANGUAGE = Path(spec.language.__file__).parent
-_OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values")
+_OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edge")
 """The folders whose lines an error of a spec never names."""
-# The exceptions that CPython raises if an expression has no value: a read past a sequence's end, a
-# field of None, the greatest of no numbers.
-_UNDEFINED = (Undefined, AttributeError, TypeError, ValueError)
 
 
 @contextmanager
@@ -63,7 +62,7 @@ def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Itera
     """
     try:
         yield
-    except _UNDEFINED as error:
+    except UNDEFINED as error:
         frames = [
             f
             for f in traceback.extract_tb(error.__traceback__)
@@ -79,6 +78,8 @@ def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Itera
 
 def _reason(error: Exception) -> str:
     """Why an expression has no value, and what to write instead."""
+    if isinstance(error, LookupError) and not isinstance(error, Undefined):
+        return "the table has no entry for this key; add a guard that excludes this case"
     if isinstance(error, (Undefined, ValueError)) or "None" not in str(error):
         return f"{error}; add a guard that excludes this case"
     return "a value in it is None; first check that it `is not None`"
@@ -105,9 +106,14 @@ def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
 def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
     """The step for each argument tuple of each action, in order, with the state after it,
     or with the reason why it is not enabled.
+
+    This is for searches, so it raises HistoryOverflow if only the history leaves the scope.
     """
-    # Like Protocol.successors, which leaves out disabled tuples and does not name a step without a
-    # value.
+    for step, after in _outcomes(protocol, state):
+        yield step, within_scope(after) if isinstance(after, State) else after
+
+
+def _outcomes(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
     for act in protocol.ir.actions:
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = protocol.choices(act, state)
@@ -116,10 +122,11 @@ def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | N
 
 
 def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]:
-    """Like `Protocol.successors`,
-    but an expression without a value is reported with its step and place.
+    """The steps to states that fit the scope, history included. A verdict needs `attempts`.
+
+    An expression without a value is reported with its step and place.
     """
-    return ((step, after) for step, after in attempts(protocol, state) if isinstance(after, State))
+    return ((step, after) for step, after in _outcomes(protocol, state) if type(after) is State)
 
 
 def leads(protocol: Protocol, before: State, step: Step, after: State) -> bool:
@@ -239,7 +246,8 @@ def abstraction(protocol: Protocol, refinement: str) -> tuple[Protocol, ir.Refin
     A switch that both have is shared. Any other is as in the abstract protocol's default scope.
     """
     mapping = next(r for r in protocol.ir.refinements if r.name == refinement)
-    target: type[Protocol] = mapping.target
+    # The mapping gives the abstract history, too. A step whose history does not fit matches none.
+    target = history_as_bound(mapping.target)
     names = target.scope_names()
     for name in (name for name in names if name not in protocol.scope.sizes):
         message = (

@@ -5,18 +5,15 @@ No guard and no other variable reads history. So if no checked property reads a 
 either, a search can run the protocol *without* it: without the variable, and without the statements
 that update it. The engines and the export to TLA+ get this smaller protocol, and know nothing more.
 
-**No behaviour is lost.** Each behaviour of the whole protocol is one of the smaller protocol, step
-by step. The smaller one may have more, because `self.count += 1` no longer ends at the edge of the
-scope. So a property that holds there also holds with the history, however long that grows.
+**The behaviours are the same**, step by step, because history never stops a step. So a property
+that holds in the smaller protocol also holds with the history, however long that grows.
 
 **A counterexample gets its history back** (`with_history`): CPython takes the same steps in the
-whole protocol. This fails if the history leaves the scope on the way. Perhaps the author means that
-bound ("at most two crashes"), perhaps not. So `model_check/explore/check.py` searches again with
-all history. If nothing is violated then, the verdict says which property needs the bound.
+whole protocol. The history may then exceed the scope.
 
 **Fairness** is that of the smaller protocol: a step that changes only ignored history is a stutter.
 TLA+ has the same rule for auxiliary variables (Lamport and Merz, "Auxiliary variables in TLA+",
-2017). A loop is repeated until its history repeats, too.
+2017). A loop is repeated until its history repeats, too, unless that outgrows the scope.
 
 **What is given up.** The updates of ignored history are not evaluated, so a search does not notice
 if one has no value.
@@ -31,12 +28,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from model_check.behaviour.deadlock import is_deadlock
 from model_check.behaviour.effects import writes
-from model_check.behaviour.evaluation import DEADLOCK, guarded
+from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step, ir
+from spec.language.errors import HistoryOverflow
 from spec.language.live.reading import reading_of
+from spec.language.protocol import Overgrown
 
 
 def unread_history(
@@ -110,14 +108,21 @@ def projected(state: State, smaller: Protocol) -> State:
 def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) -> Trace | None:
     """The steps of a trace in the whole protocol, after a prefix if there is one.
 
-    None if the history leaves the scope.
+    None if a step is impossible there, or if a map of history needs a key beyond the scope.
     """
+    try:
+        return _with_history(protocol, trace, prefix)
+    except HistoryOverflow:
+        return None
+
+
+def _with_history(protocol: Protocol, trace: Trace, prefix: Trace | None) -> Trace | None:
     if prefix is None:
         with guarded(protocol, "init", None):
             initial = next(
                 (
                     s
-                    for s in protocol.initial_states()
+                    for s in protocol.initial_states(any_history=True)
                     if set(trace.initial.items()) <= set(s.items())
                 ),
                 None,
@@ -139,8 +144,9 @@ def with_history(protocol: Protocol, trace: Trace, prefix: Trace | None = None) 
         if after is None:
             return None
         steps.append((step, state := after))
-    if trace.violates == DEADLOCK and not is_deadlock(protocol, state):
-        return None  # an update of the history stands before the guard that fails
+        if isinstance(state, Overgrown) and len(steps) > (once := len(prefix.steps) + len(wanted)):
+            del steps[once:]
+            break
     return Trace(Origin.of(protocol), prefix.initial, tuple(steps), trace.violates, loop)
 
 

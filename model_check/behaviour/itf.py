@@ -15,12 +15,13 @@ How values are written:
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any, TypeAlias
 
-from model_check.behaviour.evaluation import in_scope
+from model_check.behaviour.edge import growing_history
+from model_check.behaviour.evaluation import BOUNDLESS, in_scope
 from model_check.behaviour.trace import Origin, Trace
 from spec.former_names import present_name
 from spec.language import IonianError, Map, Ordered, Protocol, Scope, Seq, Sort, State, Step, Window
@@ -94,14 +95,16 @@ def encode_state(state: State, bigint: bool = True) -> dict[str, Json]:
     return {name: encode(value, bigint) for name, value in state.items()}
 
 
-def decode(protocol: Protocol, type_: Type, data: Json) -> Any:
+def decode(protocol: Protocol, type_: Type, data: Json, growing: Iterable[SortType] = ()) -> Any:
     """The value of a type, read from ITF.
 
-    Raises TraceError if the data are not such a value within the scope.
+    Raises TraceError if the data are not such a value within the scope. It may exceed the
+    `growing` sorts, as history does.
     """
+    sizes = {**protocol.context.sizes, **{sort.cls: BOUNDLESS for sort in growing}}
     try:
         value = _decode(type_, data)
-        fits = in_scope(type_, value, protocol.context.sizes)
+        fits = in_scope(type_, value, sizes)
     except (KeyError, TypeError, ValueError, AttributeError, StopIteration):
         fits = False
     if not fits:
@@ -310,9 +313,9 @@ def decode_state(protocol: Protocol, data: Mapping[str, Any]) -> State:
             f"expected the variables of {protocol.ir.name}: {', '.join(names)}; "
             f"got {', '.join(sorted(set(data) - {'#meta'}))}"
         )
-    return State(
-        names, tuple(decode(protocol, v.type, data[v.name]) for v in protocol.ir.variables)
-    )
+    growing, variables = growing_history(protocol.ir), protocol.ir.variables
+    values = (decode(protocol, v.type, data[v.name], growing.get(v.name, ())) for v in variables)
+    return State(names, tuple(values))
 
 
 def decode_step(protocol: Protocol, meta: Mapping[str, Any]) -> Step:

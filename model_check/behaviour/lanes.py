@@ -117,10 +117,9 @@ class Lanes:
     def diagram(self, trace: Trace) -> Diagram:
         """The whole diagram. Each received message refers to the step that sent it."""
         # If init has parameters, there may be too many initial states to search.
-        starts = (
-            bool(self.protocol.ir.init.parameters)
-            or trace.initial in self.protocol.initial_states()
-        )
+        starts = bool(
+            self.protocol.ir.init.parameters
+        ) or trace.initial in self.protocol.initial_states(any_history=True)
         rows = [
             Row(
                 0,

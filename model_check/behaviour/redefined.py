@@ -33,6 +33,16 @@ class Redefinitions:
         )
 
 
+def specs_of(proof: type[Protocol]) -> list[type[Protocol]]:
+    """The classes that a proof is about."""
+    classes = [cls for cls in proof.__mro__ if issubclass(cls, Protocol) and cls is not Protocol]
+    # A spec may have lemmas of its own. It is still the spec, if it is where the protocol begins.
+    roots = [cls for cls in classes if not any(base in classes for base in cls.__mro__[1:])]
+    specs = [cls for cls in classes if not _lemmas(cls)]
+    specs += [root for root in roots if _lemmas(root) and _lemmas(proof) - _lemmas(root)]
+    return specs
+
+
 def redefinitions(proof: type[Protocol]) -> Redefinitions | None:
     """What a proof changes. None if it only adds lemmas, history and steps, or extends no spec."""
     return _redefinitions(proof)  # type: ignore[arg-type]  # classes are hashable
@@ -42,10 +52,7 @@ def redefinitions(proof: type[Protocol]) -> Redefinitions | None:
 @functools.lru_cache(maxsize=16)
 def _redefinitions(proof: type[Protocol]) -> Redefinitions | None:
     classes = [cls for cls in proof.__mro__ if issubclass(cls, Protocol) and cls is not Protocol]
-    # A spec may have lemmas of its own. It is still the spec, if it is where the protocol begins.
-    roots = [cls for cls in classes if not any(base in classes for base in cls.__mro__[1:])]
-    specs = [cls for cls in classes if not _lemmas(cls)]
-    specs += [root for root in roots if _lemmas(root) and _lemmas(proof) - _lemmas(root)]
+    specs = specs_of(proof)
     added = [cls for cls in proof.__mro__ if not any(cls in spec.__mro__ for spec in specs)]
     found = None
     for spec in specs:

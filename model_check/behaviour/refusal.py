@@ -7,6 +7,8 @@ from __future__ import annotations
 import ast
 import dataclasses
 import functools
+import linecache
+import math
 import traceback
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -156,7 +158,7 @@ def no_initial_state(protocol: Protocol) -> SpecError:
             failures.append(error)
     if not failures:
         return protocol.ir.init.place.error(f"{found}; raise the scope")
-    nearest = max(failures, key=lambda error: next(_in_spec(protocol, error)).tb_lineno)
+    nearest = max(failures, key=lambda error: _line_reached(protocol, error))
     with guarded(protocol, "init", None):
         guard = _explained(protocol, Step("init", ()), nearest)
     values = ", ".join(f"{name} = {value}" for name, value in guard.values)
@@ -185,7 +187,7 @@ def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> 
 
 def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnabled]) -> Refusal:
     """Like `nearest_refusal`, for steps that were tried: each comes with the spec's exception."""
-    nearest = max(failures, key=lambda step: next(_in_spec(protocol, failures[step])).tb_lineno)
+    nearest = max(failures, key=lambda step: _line_reached(protocol, failures[step]))
     return _refusal(protocol, state, nearest, failures[nearest])
 
 
@@ -233,6 +235,10 @@ def _conditions(protocol: type[Protocol], action: str) -> tuple[str, ...]:
 
 def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     """The refusal for an exception that the spec's own code has raised."""
+    if isinstance(error, LeavesScope):
+        text = f"{linecache.getline(error.file, error.line).strip()} within the scope"
+        reasons = (("reason", str(error)), ("scope", repr(protocol.scope)))
+        return Refusal(step, shown_place(error.file, error.line), text, values=reasons)
     *_, innermost = _in_spec(protocol, error)
     frame, position = innermost.tb_frame, traceback.extract_tb(innermost, limit=1)[0]
     file = frame.f_code.co_filename
@@ -251,18 +257,9 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     ):
         keys = ", ".join(show(evaluate(key, names)) for key in call.args)
         return Refusal(step, place, f"a message in {text_of(call.func.value, file)}[{keys}]")
-    if (
-        isinstance(error, LeavesScope)
-        or not isinstance(call, ast.Call)
-        or names.get(getattr(call.func, "id", "")) is not require
-    ):
+    if not isinstance(call, ast.Call) or names.get(getattr(call.func, "id", "")) is not require:
         text = text_of(call, file) if isinstance(call, ast.expr) else position.line or ""
-        return Refusal(
-            step,
-            place,
-            f"{text} within the scope",
-            values=(("reason", str(error)), ("scope", repr(protocol.scope))),
-        )
+        return Refusal(step, place, text)
     rule = next(
         (
             str(k.value.value)
@@ -288,6 +285,11 @@ def _modules(protocol: type[Protocol]) -> frozenset[int]:
     """The identities of the globals of the spec's own code."""
     definitions = reading_of(protocol).definitions()
     return frozenset(id(read.source.names) for read in definitions if read.owner)
+
+
+def _line_reached(protocol: Protocol, error: NotEnabled) -> float:
+    """How far a step has come in its action. One that only leaves the scope comes furthest."""
+    return math.inf if isinstance(error, LeavesScope) else next(_in_spec(protocol, error)).tb_lineno
 
 
 def _in_spec(protocol: Protocol, error: NotEnabled) -> Iterator[TracebackType]:

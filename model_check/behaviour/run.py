@@ -33,11 +33,10 @@ from model_check.behaviour.run_values import (
 from model_check.behaviour.trace import Origin, Trace
 from spec.language import Map, NotEnabled, Protocol, State, Step, ir
 from spec.language.context import activate, active
+from spec.language.edge.running import UNDEFINED
 from spec.language.types import EnumType, SortType
-from spec.language.values import SparseMap, Undefined, elements, quorums
+from spec.language.values import SparseMap, elements, quorums
 
-# The exceptions that CPython raises if an expression has no value.
-_UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, IndexError, KeyError)
 _STEP_ENDS: Change = ("", None, None)
 _LARGE_SET = 200
 
@@ -56,7 +55,7 @@ class Run:
     def __init__(self, protocol: Protocol, state: State | None = None) -> None:
         self.protocol = protocol
         if state is None:
-            initial = protocol.initial_states()
+            initial = protocol.initial_states(any_history=True)
             if len(initial) != 1:
                 raise ValueError(
                     f"{protocol.ir.name} has {len(initial)} initial states: "
@@ -102,13 +101,18 @@ class Run:
         ):
             return False
         mark, before = len(self._journal), self._held.copy()
-        activate(self.protocol.context)
+        context = self.protocol.context
+        activate(context)
+        context.exceeded = False
         try:
             getattr(self._frame, action)(*arguments)
+            is_plain = not context.exceeded
         except NotEnabled:
             self._give_up(mark, before)
             return False
-        except _UNDEFINED:
+        except UNDEFINED:
+            is_plain = False
+        if not is_plain:
             self._give_up(mark, before)
             return self._take_whole(self._step(action, arguments))
         self._finish(action, arguments, before)
@@ -123,7 +127,7 @@ class Run:
     def _take_whole(self, step: Step) -> bool:
         """Take a step from a copy of the whole state.
 
-        This repeats an error of the spec and finds its place.
+        This repeats an error of the spec and finds its place, and judges values beyond the scope.
         """
         if invalid_argument(self.protocol, self.state, step) is not None:
             return False

@@ -9,7 +9,6 @@ from typing import Any, TypeAlias
 
 from spec.language import Map, Protocol, Seq, Window, ir
 from spec.language.context import active
-from spec.language.errors import LeavesScope
 from spec.language.live.reading import until_read_again
 from spec.language.types import SetType
 from spec.language.values import Changeable, Queues, SparseMap, Undefined
@@ -69,14 +68,9 @@ class Entries(Seq[Any, Any]):
         return Entries(self.index, held)
 
     def append(self, entry: Any) -> Entries:
-        """The sequence with one more entry.
-
-        Raises LeavesScope if it is as long as the scope allows.
-        """
+        """The sequence with one more entry."""
         if self._length >= active().sizes[self.index]:
-            raise LeavesScope(
-                f"a sequence of {self._length} entries is as long as the scope allows"
-            )
+            active().exceeded = True
         return self._longer((entry,))
 
     def window(self, after: Any, last: Any) -> Window[Any, Any]:

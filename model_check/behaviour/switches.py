@@ -48,7 +48,7 @@ def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, 
     if not defined.switches or len(kept) == len(defined.variables):
         return {}
     with guarded(protocol, "init", None):
-        states = with_variables_of(defined, protocol).initial_states()
+        states = with_variables_of(defined, protocol).initial_states(any_history=True)
     known = set(() if initial is None else initial.items())
     fitting = [state for state in states if known <= set(state.items())] or states
     return {

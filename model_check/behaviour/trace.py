@@ -11,7 +11,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from model_check.behaviour.evaluation import successors
+from model_check.behaviour.evaluation import guarded, successors
 from spec.language import IonianError, Protocol, Scope, State, Step
 from spec.language.errors import InternalError
 from spec.language.protocol import kind_names
@@ -206,11 +206,12 @@ def first_wrong_step(protocol: Protocol, trace: Trace) -> str:
 
     Empty if it is one.
     """
-    if trace.initial not in protocol.initial_states():
+    if trace.initial not in protocol.initial_states(any_history=True):
         return "state 0 is not an initial state of the protocol"
     state = trace.initial
     for number, (step, after) in enumerate(trace.steps, start=1):
-        same = [found for enabled, found in successors(protocol, state) if enabled == step]
+        with guarded(protocol, step, state):
+            same = [found for enabled, found in protocol.successors(state) if enabled == step]
         if not same:
             return (
                 f"step {number} is not a step of the protocol: "

@@ -109,6 +109,8 @@ class EngineResult(Judged):
     explanation: Explanation | None = None
     stopped: str = ""
     seconds: float = 0.0
+    hidden = ""
+    """What history beyond the scope has kept from being judged, in words (`overflow.py`)."""
 
     __repr__ = short
 
@@ -137,8 +139,16 @@ class EngineResult(Judged):
                 Caveat("skipped", f"stopped: {self.stopped}", (), self.so_far(), "not_green"),
                 *self.context(),
             )
-        grounds = self.grounds()
+        grounds = self._all_grounds()
         return self.context() if grounds is None else (*caveats_of(grounds), *self.of_spec())
+
+    def _all_grounds(self) -> Grounds | None:
+        grounds = self.grounds()
+        if grounds is None or not self.hidden:
+            return grounds
+        fix = "record a value that fits, or remove `History` if the variable is meant as a bound"
+        unjudged = Caveat("skipped", self.hidden, (), fix, "not_green")
+        return replace(grounds, caveats=(unjudged, *grounds.caveats))
 
     def context(self) -> tuple[Caveat, ...]:
         """The caveats that matter for every verdict."""
@@ -159,7 +169,7 @@ class EngineResult(Judged):
 
         Empty if the gate has no objection.
         """
-        grounds = None if self.trace is not None or self.stopped else self.grounds()
+        grounds = None if self.trace is not None or self.stopped else self._all_grounds()
         found = None if grounds is None else obstacle(caveats_of(grounds))
         return "" if found is None else found.statement
 

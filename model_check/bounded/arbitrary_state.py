@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from model_check.bounded.circuit import FALSE, Literal
+from model_check.bounded.expressions import Evaluator
 from model_check.bounded.values import (
     Element,
     Entries,
@@ -20,6 +21,9 @@ from model_check.bounded.values import (
     Value,
     Variables,
 )
+from spec.language import ir
+from spec.language.edge.capping import all_parts_fit
+from spec.language.edge.inlining import Inliner
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -32,6 +36,7 @@ from spec.language.types import (
     Type,
     WindowType,
     closure,
+    sorts_of,
 )
 
 if TYPE_CHECKING:
@@ -65,25 +70,34 @@ class Arbitrary:
         )
 
     def value(self, type_: Type) -> Value:
-        """An arbitrary value of a type."""
+        """An arbitrary value of a type, within the scope."""
+        found, sizes = self._any(type_), self.encoder.protocol.context.sizes
+        coded = self.encoder.domains.coded
+        if roomy := frozenset(s for s in sorts_of(type_) if coded[s.cls] > sizes[s.cls]):
+            name, evaluator = ir.Name(type=type_, name="value"), Evaluator(self.encoder.algebra, {})
+            evaluator.names[name.name] = found
+            self.valid.append(evaluator.truth(all_parts_fit(name, roomy, Inliner(name))))
+        return found
+
+    def _any(self, type_: Type) -> Value:
         circuit, domains = self.encoder.circuit, self.encoder.domains
         match type_:
             case BoolType():
                 return Truth(circuit.variable())
             case SortType() | EnumType():
-                return self._element(domains.size(type_))
+                return self._element(domains.count(type_))
             case OptionType(of=of):
-                return Optional(circuit.variable(), self.value(of))
+                return Optional(circuit.variable(), self._any(of))
             case RecordType(fields=fields):
-                return Record(tuple(self.value(t) for _, t in fields))
+                return Record(tuple(self._any(t) for _, t in fields))
             case SetType(of=of) if domains.small(of):
                 return Mask(of, tuple((i, circuit.variable()) for i in range(domains.count(of))))
             case SetType(of=of):
-                return Slots(tuple((circuit.variable(), self.value(of)) for _ in range(self.slots)))
+                return Slots(tuple((circuit.variable(), self._any(of)) for _ in range(self.slots)))
             case SeqType() | WindowType():
                 return self._entries(type_)
             case MapType(value=of):
-                return Table(tuple((key, self.value(of)) for key in domains.keys(type_)))
+                return Table(tuple((key, self._any(of)) for key in domains.keys(type_)))
             case _:
                 raise AssertionError(type_)
 
@@ -95,7 +109,7 @@ class Arbitrary:
 
     def _entries(self, type_: SeqType | WindowType) -> Entries:
         domains, capacity = self.encoder.domains, self.encoder.domains.capacity(type_)
-        beyond = domains.size(type_.index) - capacity - 1
+        beyond = domains.count(type_.index) - capacity - 1
         last = self._element(capacity + 1, beyond)
         after = (
             self._element(capacity + 1, beyond)
@@ -103,4 +117,4 @@ class Arbitrary:
             else domains.element(type_.index, 0)
         )
         self.valid.append(-self.encoder.algebra.less(last, after))
-        return Entries(after, last, tuple(self.value(type_.of) for _ in range(capacity)))
+        return Entries(after, last, tuple(self._any(type_.of) for _ in range(capacity)))

@@ -13,13 +13,15 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.evaluation import guarded, successors
+from model_check.behaviour.evaluation import attempts, guarded
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
 from model_check.behaviour.nesting import blaming_nesting
+from model_check.behaviour.overflow import Attempt, despite_history
 from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import Origin, Trace
@@ -76,14 +78,12 @@ class BmcResult(EngineResult):
         """What Z3 and CPython checked."""
         if self.cross_check is None:
             return None
-        caveats = tuple(self._caveats(self.cross_check))
+        caveats = tuple(self._caveats())
         return Grounds(
             judged=self.cross_check.states, unit="state", checked=self.properties, caveats=caveats
         )
 
-    def _caveats(self, searched: CrossCheck) -> Iterator[Caveat]:
-        if searched.hidden:
-            yield Caveat("skipped", searched.hidden, effect="not_green")
+    def _caveats(self) -> Iterator[Caveat]:
         yield Caveat("skipped", "longer behaviours were not checked")
         yield from beyond_solvers(self.properties, self.not_checked)
         if not self.has_step:
@@ -94,6 +94,7 @@ class BmcResult(EngineResult):
         if self.origin.protocol is not None:
             yield from unasked(self.origin.protocol.ir, (*self.properties, *self.not_checked))
         bounds = {
+            "deadlocks": True,
             "runs beyond the constraints": self.bounds.constraints,
             "runs from other states": self.bounds.start,
         }
@@ -161,13 +162,16 @@ def bmc(
     bounds = resolve_names(protocol, "constraint", constraints)
     chosen = _chosen(protocol, properties)
 
-    def run() -> BmcResult:
+    def attempted(attempt: Attempt) -> BmcResult:
+        kept = tuple(p for p in chosen if p.name not in attempt.lost)
         with blaming_nesting(protocol.ir):
-            search = _Search(protocol, depth, bounds, chosen, start, timeout)
+            search = _Search(attempt.protocol, depth, bounds, kept, attempt.start, timeout)
             if properties is None:
                 search.found.not_checked += temporal_names(protocol.ir)
             return search.run(progress)
 
+    bounding = (p for p in protocol.ir.of_kind("constraint") if p.name in bounds)
+    run = partial(despite_history, protocol, (*chosen, *bounding), attempted, start)
     return within(timeout, run, BmcResult(origin=Origin.of(protocol), max_depth=depth))
 
 
@@ -259,13 +263,7 @@ class _Search:
     def _cross_check(self) -> None:
         """Let CPython search within the same scope and bounds."""
         found = self.found
-        claim = Claim(
-            found.properties,
-            found.bounds.constraints,
-            found.max_depth,
-            self.start,
-            of_one_scope=True,
-        )
+        claim = Claim(found.properties, found.bounds.constraints, found.max_depth, self.start)
         found.cross_check = cross_check([self.protocol], claim)
         if refutation := found.cross_check.refutation:
             found.trace, found.explanation = refutation.trace, refutation.explanation
@@ -354,7 +352,7 @@ class _Search:
         """The error that CPython raises for the expression without a value in a model."""
         taken = len(self.unrolling.moves) - answer.value(self.unrolling.undefined)
         states = self._trace(answer, taken).states
-        for _ in successors(self.protocol, states[-1]):
+        for _ in attempts(self.protocol, states[-1]):
             pass
         evaluate(self.protocol, (*self.properties, *self.constraints), states, states[-1])
         return EngineError(

@@ -20,6 +20,7 @@ from model_check.bounded.steps import Encoder
 from model_check.bounded.unrolling import Unrolling, evaluate
 from model_check.bounded.values import Mask, Optional, Slots, Table, Value
 from spec.language import Protocol, SpecError, State, Step, ir
+from spec.language.protocol import within_scope
 
 DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an expression without a value."""
@@ -168,7 +169,7 @@ class InductionSteps(Unrolling):
         try:
             if len(states) == len(steps):
                 with guarded(protocol, steps[-1], None):
-                    protocol.step(states[-1], steps[-1])
+                    within_scope(protocol.step(states[-1], steps[-1]))
             evaluate(protocol, protocol.ir.safety_properties, states)
         except SpecError as error:
             return str(error)

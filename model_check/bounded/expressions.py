@@ -1,8 +1,8 @@
 """Expressions of a spec as circuits over a finite state:
 they compute what CPython would compute, for all states at once.
 
-Evaluation is as lazy as CPython's. An expression that has no value, or leaves the scope, counts
-only on the *path* on which CPython would evaluate it.
+Evaluation is as lazy as CPython's. An expression that has no value counts only on the *path* on
+which CPython would evaluate it. Sums and sequences are capped (`spec/language/edge`).
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ from model_check.bounded.values import (
     ordinal,
 )
 from spec.language import ir
+from spec.language.edge.conditions import in_numbers
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -61,8 +62,6 @@ class Evaluator:
         self.now, self.after = now, after
         self.undefined: list[Literal] = []
         """The conditions under which an expression had no value."""
-        self.leaves: list[Literal] = []
-        """The conditions under which the action left the scope."""
         self.names: dict[str, Value] = {}
         self.path: tuple[Literal, ...] = ()
 
@@ -76,12 +75,8 @@ class Evaluator:
         return found
 
     def undefined_if(self, condition: Literal) -> None:
-        """Note an expression without a value, unless the action has left the scope before."""
-        self._note(self.undefined, self.circuit.all_of((condition, *(-x for x in self.leaves))))
-
-    def leave_if(self, condition: Literal) -> None:
-        """Note that the action leaves the scope."""
-        self._note(self.leaves, condition)
+        """Note an expression without a value."""
+        self._note(self.undefined, condition)
 
     def _note(self, notes: list[Literal], condition: Literal) -> None:
         if condition == FALSE:
@@ -256,13 +251,14 @@ class Evaluator:
     def _Append(self, e: ir.Append) -> Value:
         sequence, entry = self.value_as(Entries, e.sequence), self.value(e.entry)
         capacity, last = len(sequence.entries), sequence.last.literals
-        self.leave_if(last[capacity])
         entries = tuple(
             entry if held is None else self.algebra.mux(last[i], entry, held)
             for i, held in enumerate(sequence.entries)
         )
         return Entries(
-            sequence.after, Element((FALSE, *last[:capacity], *last[capacity + 1 :])), entries
+            sequence.after,
+            Element((*self._next(last[: capacity + 1]), *last[capacity + 1 :])),
+            entries,
         )
 
     def _Slice(self, e: ir.Slice) -> Value:
@@ -338,8 +334,8 @@ class Evaluator:
     def _Concat(self, e: ir.Concat) -> Value:
         left, right = self.value_as(Entries, e.left), self.value_as(Entries, e.right)
         lengths = ordinal(left.last)
-        length = dict(self.algebra.combine(lengths, ordinal(right.last), operator.add).cases)
-        self.leave_if(self.circuit.any_of(x for n, x in length.items() if n > len(left.entries)))
+        total = self.algebra.combine(lengths, ordinal(right.last), operator.add)
+        length = self._capped(total, len(left.entries))
         behind = self.algebra.moved(right, [(x, -n) for n, x in lengths.cases], length)
         return self._joined(
             left,
@@ -365,10 +361,20 @@ class Evaluator:
     def _Neighbour(self, e: ir.Neighbour) -> Value:
         literals = self.value_as(Element, e.of).literals
         if e.by == 1:
-            self.leave_if(literals[-1])
-            return Element((FALSE, *literals[:-1]))
+            return Element(self._next(literals))
         self.undefined_if(literals[0])
         return Element((*literals[1:], FALSE))
+
+    def _next(self, literals: tuple[Literal, ...]) -> tuple[Literal, ...]:
+        """The literals of the next number. The last one stays."""
+        moved = (FALSE, *literals)
+        return (*moved[:-2], self.circuit.any_of(moved[-2:]))
+
+    def _capped(self, number: Number, most: int) -> dict[int, Literal]:
+        return dict(self.algebra.combine(number, Number(((most, TRUE),)), min).cases)
+
+    def _Fits(self, e: ir.Fits) -> Value:
+        return self.value(in_numbers(e))
 
     def _Extremum(self, e: ir.Extremum) -> Value:
         return self._best(e.operator, self.value(e.left), self.value(e.right))
@@ -393,9 +399,8 @@ class Evaluator:
 
     def _Shift(self, e: ir.Shift) -> Value:
         of, by = ordinal(self.value_as(Element, e.of)), self.value_as(Number, e.by)
-        cases = dict(self.algebra.combine(of, by, OPERATIONS[e.operator]).cases)
-        size = self.domains.size(e.type)
-        self.leave_if(self.circuit.any_of(x for n, x in cases.items() if n >= size))
+        size = self.domains.count(e.type)
+        cases = self._capped(self.algebra.combine(of, by, OPERATIONS[e.operator]), size - 1)
         self.undefined_if(self.circuit.any_of(x for n, x in cases.items() if n < 0))
         return Element(tuple(cases.get(n, FALSE) for n in range(size)))
 

@@ -19,6 +19,7 @@ from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.gate import Grounds
 from model_check.behaviour.nesting import blaming_nesting
+from model_check.behaviour.overflow import Attempt, despite_history
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
 from model_check.behaviour.wording import counted
@@ -168,13 +169,20 @@ def induct(
         )
     deadline = None if timeout is None else time.monotonic() + timeout
 
-    def run() -> InductionResult:
+    def attempted(form: Attempt) -> InductionResult:
         with blaming_nesting(protocol.ir):
-            attempt = _Attempt(protocol, k, wanted, slots, deadline, max_memory)
+            attempt = _Attempt(form.protocol, k, form.kept(wanted), slots, deadline, max_memory)
             with ending_in_order(attempt.result):
                 attempt.run(progress)
         attempt.result.seconds = time.monotonic() - attempt.began
         return attempt.result
+
+    def run() -> InductionResult:
+        found = despite_history(protocol, protocol.ir.safety_properties, attempted)
+        if found.violation is not None:
+            whole = replace(found.violation, origin=found.origin, trace=found.trace)
+            found.violation = whole if found.trace else None
+        return found
 
     nothing = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=())
     return within(timeout, run, nothing)
@@ -254,7 +262,7 @@ class _Attempt:
         Let CPython search the scope, and show that the slots suffice.
         """
         result = self.result
-        result.cross_check = cross_check([self.protocol], Claim(names, of_one_scope=True))
+        result.cross_check = cross_check([self.protocol], Claim(names))
         if refutation := result.cross_check.refutation:
             trace, steps = refutation.trace, len(refutation.trace.steps)
             self._violated(

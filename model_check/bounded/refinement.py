@@ -20,6 +20,7 @@ class Abstraction:
     def __init__(self, encoder: Encoder, abstract: Protocol, mapping: ir.Refinement) -> None:
         self.concrete, self.mapping = encoder, mapping
         self.encoder = Encoder(abstract, encoder.domains.mask_limit, encoder.circuit)
+        self.encoder.domains.coded |= encoder.domains.coded
 
     def unmatched(self, before: Variables, after: Variables) -> Literal:
         """The condition that a step does not refine the abstract protocol.
@@ -49,4 +50,4 @@ class Abstraction:
         """The abstract state of a concrete one, and the conditions under which it has no value."""
         evaluator = Evaluator(self.concrete.algebra, state)
         image = {name: evaluator.value(expr) for name, expr in self.mapping.assignments}
-        return image, [*evaluator.undefined, *evaluator.leaves]
+        return image, evaluator.undefined

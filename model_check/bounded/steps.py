@@ -26,6 +26,7 @@ from model_check.bounded.values import (
     Variables,
 )
 from spec.language import Protocol, Step, ir
+from spec.language.edge.steps import explicit
 from spec.language.types import SetType, Type, closure
 
 
@@ -34,6 +35,24 @@ class Executor(Evaluator):
 
     They change the state along the path, and a guard that fails ends the path.
     """
+
+    def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None) -> None:
+        super().__init__(algebra, now, after)
+        self.leaves: list[Literal] = []
+        """The conditions under which the action left the scope."""
+        self._overflows: list[Literal] = []
+
+    def take(self, action: ir.Action) -> None:
+        """Execute a whole action, or `init`."""
+        self.run(explicit(self.domains.protocol.ir, action).body)
+        self.undefined_if(self.circuit.any_of(self._overflows))
+
+    def _Within(self, s: ir.Within) -> None:
+        exceeds = -self.truth(s.condition)
+        if s.of_history:
+            self._overflows.append(self.circuit.all_of((*self.path, exceeds)))
+        else:
+            self._note(self.leaves, exceeds)
 
     def run(self, statements: tuple[ir.Statement, ...]) -> None:
         """Execute statements in order, up to a guard that certainly fails."""
@@ -261,8 +280,8 @@ class Encoder:
         executor.names = {
             p.name: c.value for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
         }
-        executor.run(self.protocol.ir.init.body)
-        valid += [*executor.path, *(-x for x in executor.undefined), *(-x for x in executor.leaves)]
+        executor.take(self.protocol.ir.init)
+        valid += [*executor.path, *(-x for x in executor.undefined)]
         arguments = [
             (p.type, c.value)
             for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
@@ -340,9 +359,9 @@ class Encoder:
         Returns whether it is enabled or has no value, and the state after it.
         """
         executor.names = dict(zip((p.name for p in action.parameters), arguments, strict=True))
-        executor.run(action.body)
+        executor.take(action)
         undefined = self.circuit.any_of(executor.undefined)
-        enabled = self.circuit.all_of((*executor.path, -undefined, *(-x for x in executor.leaves)))
+        enabled = self.circuit.all_of((*executor.path, -undefined))
         return Taken(action, literal, arguments, enabled, undefined), executor.now
 
     # --- properties

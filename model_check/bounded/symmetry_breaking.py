@@ -8,7 +8,6 @@ appear in their order.
 
 from __future__ import annotations
 
-from model_check.behaviour.edge import depends_on_names
 from model_check.bounded.circuit import FALSE, TRUE, Literal
 from model_check.bounded.steps import Encoder, Move
 from model_check.bounded.values import Element, Value
@@ -26,8 +25,6 @@ class Precedence:
         self.encoder, self.circuit = encoder, encoder.circuit
         protocol = encoder.protocol
         self.used: dict[Type, list[Literal]] = {}
-        if depends_on_names(protocol.ir.init, *protocol.ir.actions):
-            return
         for name, sort in protocol.sort_names().items():
             size = protocol.scope.sizes.get(name, 0)  # an optional part may be off
             system = protocol.quorum_systems.get(name)

@@ -23,6 +23,7 @@ from typing import Any, TypeAlias
 
 from model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
 from spec.language import Map, Protocol, Seq, State, Window
+from spec.language.edge.room import sizes_with_room, too_much_room
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -131,6 +132,11 @@ class Domains:
     def __init__(self, protocol: Protocol, mask_limit: int = MASK_LIMIT) -> None:
         self.protocol, self.mask_limit = protocol, mask_limit
         self._sizes = protocol.context.sizes
+        if place := too_much_room(protocol.ir, protocol.context):
+            found = "this value may lie too far beyond the scope for a circuit"
+            raise place.error(f"{found}; bound it with `min`, or use `ionian check`")
+        self.coded = sizes_with_room(protocol.ir, protocol.context)
+        """The sizes of the sorts with their room (`spec/language/edge`). Values have these."""
         self.values: Callable[[Type], list[Any]] = functools.cache(
             lambda type_: list(self._enumerate(type_))
         )
@@ -154,7 +160,7 @@ class Domains:
 
     def capacity(self, type_: SeqType | WindowType) -> int:
         """Length of the longest sequence."""
-        return int(self._sizes[type_.index.cls])
+        return self.coded[type_.index.cls]
 
     def count(self, type_: Type) -> int:
         """Number of values of a type."""
@@ -176,7 +182,7 @@ class Domains:
                     for length in range(capacity + 1)
                 )
             case _:
-                return self.size(type_)
+                return number_of_elements(type_, self.coded)
 
     def _enumerate(self, type_: Type) -> Iterator[Any]:
         match type_:
@@ -212,7 +218,7 @@ class Domains:
                             for entries in itertools.product(self.values(of), repeat=length)
                         )
             case _:
-                yield from elements_of(type_, self._sizes)
+                yield from elements_of(type_, self.coded)
 
     def small(self, of: Type) -> bool:
         """Whether a set of this member type has a literal for each possible member."""
@@ -264,7 +270,7 @@ class Domains:
 
     def element(self, type_: Type, number: int) -> Element:
         """A constant element of a sort or enumeration."""
-        return Element(tuple(TRUE if i == number else FALSE for i in range(self.size(type_))))
+        return Element(tuple(TRUE if i == number else FALSE for i in range(self.count(type_))))
 
     def state(self, state: State) -> Variables:
         """The circuit of a whole state."""

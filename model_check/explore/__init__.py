@@ -48,6 +48,7 @@ Also in this folder:
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
 - `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
 - `spec_digest.py`: names a spec in saved searches and in the cache.
+- `earlier_edge.py`: the steps that a saved search of an earlier release may lack.
 - `fewer_actions.py`: searches with only some actions.
 - `search_caveats.py`: what a search never reached or left out.
 - `removals.py`: whether the removed rules are necessary.

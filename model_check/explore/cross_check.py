@@ -22,16 +22,11 @@ from model_check.behaviour.progress import verdict_is_known
 from model_check.behaviour.quorum_notes import unmet
 from model_check.behaviour.trace import Origin, Trace
 from model_check.behaviour.verdict import as_json, confirm
-from model_check.explore.audit.lost_steps import hidden_by_scope
-from model_check.explore.audit.reference import Reference
-from model_check.explore.audit.sample import Budget
-from model_check.explore.contract import Options
 from model_check.explore.cost import COSTLY, Costs
 from model_check.explore.interpreter import Checks, RefinementMapping
 from spec.language import Protocol, Scope, ScopeError, State, Step, ir
 from spec.language.choices import initial_choices
-from spec.language.errors import LeavesScope
-from spec.language.protocol import kind_names
+from spec.language.protocol import kind_names, within_scope
 
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""
@@ -58,8 +53,8 @@ class Claim:
     constraints: tuple[str, ...] = ()
     max_depth: int | None = None
     start: Trace | None = None
-    of_one_scope: bool = False
-    """Whether the solver has left out the steps that leave the scope. A proof has not."""
+    history_fits: bool = True
+    """Whether the solver has shown that history stays within the scope."""
 
 
 @dataclass(frozen=True)
@@ -85,15 +80,11 @@ class Refutation:
 
 @dataclass(frozen=True)
 class CrossCheck:
-    """What CPython searched, and the violation that it found, if any.
-
-    `hidden` words a violation that only the edge of the scope prevents.
-    """
+    """What CPython searched, and the violation that it found, if any."""
 
     searched: tuple[Searched, ...] = ()
     seed: int = 0
     refutation: Refutation | None = None
-    hidden: str = ""
 
     @property
     def states(self) -> int:
@@ -109,8 +100,6 @@ class CrossCheck:
 
     def obstacles(self) -> Iterator[Caveat]:
         """What the search has found against a green verdict, short of a violation."""
-        if self.hidden:
-            yield Caveat("skipped", self.hidden, effect="not_green")
         if self.is_stuck:
             yield no_step()
 
@@ -139,8 +128,6 @@ def cross_check(
         searched.append(search.run())
         if search.refutation is not None:
             return CrossCheck(tuple(searched), seed, search.refutation)
-        if claim.of_one_scope and (hidden := search.hidden()):
-            return CrossCheck(tuple(searched), seed, hidden=hidden)
         effort -= min(share, search.spent)
     return CrossCheck(tuple(searched), seed)
 
@@ -191,8 +178,6 @@ class _Search:
         self.dice = random.Random(seed)
         self.seen: set[State] = set()
         self.images: set[State] = set()
-        self.at_edge: dict[State, int] = {}
-        """The states with a step that leaves the scope, each with its depth."""
         self.taken = Counter[str]()
         self.spent = self.depth = 0
         self.sampled = self.has_steps = False
@@ -200,9 +185,9 @@ class _Search:
 
     def run(self) -> Searched:
         """Spend half of the effort breadth first, and the rest on walks."""
-        start = self.claim.start
+        start, loose = self.claim.start, not self.claim.history_fits
         with guarded(self.protocol, "init", None):
-            first = self.protocol.initial_states() if start is None else [start.states[-1]]
+            first = [start.states[-1]] if start else self.protocol.initial_states(any_history=loose)
         complete = self._breadth_first(first) and not self.sampled
         walks = 0
         while not complete and self._within(self.effort):
@@ -210,15 +195,6 @@ class _Search:
             walks += 1
         sizes = dict(self.protocol.scope.sizes)
         return Searched(sizes, len(self.seen), self.depth, walks, complete, self.has_steps)
-
-    def hidden(self) -> str:
-        """A violation behind a step that leaves the scope only while it calculates, in words."""
-        if not self.at_edge:
-            return ""
-        names, constraints = tuple(self.claim.names), self.claim.constraints
-        options = Options(properties=names, constraints=constraints, max_depth=self.claim.max_depth)
-        reference = Reference(self.protocol, options, Budget(0, share=0.5))
-        return hidden_by_scope(reference, self.at_edge, self.at_edge)
 
     def _within(self, effort: int) -> bool:
         return self.refutation is None and self.spent < effort
@@ -270,9 +246,8 @@ class _Search:
                 after = outcome(self.protocol, visit.state, step)
                 if isinstance(after, State):
                     self.has_steps = True
+                    after = within_scope(after) if self.claim.history_fits else after
                     yield _Visit(after, visit.depth + 1, visit, step)
-                elif isinstance(after, LeavesScope):
-                    self.at_edge.setdefault(visit.state, visit.depth)
 
     def _choices(self, action: ir.Action, state: State) -> list[Step]:
         """The steps of an action, enabled or not. A sample, if a large scope has too many."""

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.edge import depends_on_names
-from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.history import unread_history
 from model_check.behaviour.verdict import check_names, properties_of
 from model_check.explore.audit.reference import is_affordable
@@ -42,15 +40,7 @@ def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") 
     """
     _check_options(protocol, asked)
     options, warnings = asked, []
-    abstract = abstraction(protocol, options.refinement)[0].ir.actions if options.refinement else ()
-    if options.symmetry and (place := depends_on_names(*protocol.ir.actions, *abstract)):
-        options = replace(options, symmetry=False)
-        warnings.append(
-            f"{short_path(str(place))}: this sum may leave the scope, so the order of the "
-            "elements matters; "
-            "searched without symmetry. To use symmetry, write `int(x) + 1` in place of `x + 1`."
-        )
-    ignored = unread_history(protocol.ir, *_evaluated(protocol, options))
+    ignored = unread_history(protocol.ir, *evaluated(protocol, options))
     options = replace(options, ignored=ignored, audit=is_affordable(protocol, options))
     options = replace(options, as_written=_is_as_written(options.save))
     if options.eager:
@@ -126,7 +116,7 @@ def _advice(place: ir.Place, found: str, instead: str) -> str:
     return f"{short_path(place.file)}:{place.line}: {found}. Instead, {instead}."
 
 
-def _evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Refinement]:
+def evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Refinement]:
     """The properties of all kinds, or the mapping, on which the result of a search depends."""
     if options.refinement is not None:
         return [r for r in protocol.ir.refinements if r.name == options.refinement]

@@ -197,7 +197,7 @@ def _confirmed(protocol: Protocol, result: RefinementResult) -> RefinementResult
     trace = next(
         (
             Trace(result.origin, s)
-            for s in protocol.initial_states()
+            for s in protocol.initial_states(any_history=True)
             if not judge.allows_initially(s)
         ),
         result.trace,

@@ -34,7 +34,7 @@ class Result(EngineResult, Outcome):
     reads them.
     """
     needs_history: str = ""
-    """A property that is violated in a run on which unread history leaves the scope."""
+    """A property that fails in a run in which unread history needs a key beyond the scope."""
     checked: tuple[str, ...] = ()
     """The properties or the mapping that count for the gate. The type invariant counts only if it
     was asked for.
@@ -72,6 +72,7 @@ class Result(EngineResult, Outcome):
         """The caveats of the search that leave its verdict green."""
         yield from search_caveats.unreached(self)
         yield from search_caveats.cut_short(self)
+        yield from search_caveats.runs_beyond(self)
         yield from search_caveats.never_taken(self)
         yield from search_caveats.extent(self)
         if self.origin.protocol is not None:

@@ -216,7 +216,11 @@ def search_all(
 def _with_the_rule(intact: Protocol, result: Result) -> Result | None:
     """The result for the protocol with all rules, if the same steps violate the property there."""
     found = result.trace
-    if found is None or found.loop is not None or found.initial not in intact.initial_states():
+    if (
+        found is None
+        or found.loop is not None
+        or found.initial not in intact.initial_states(any_history=True)
+    ):
         return None
     trace = Trace(Origin.of(intact), found.initial)
     for step, _ in found.steps:

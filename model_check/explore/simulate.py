@@ -12,6 +12,7 @@ from typing import Any
 from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
+from model_check.behaviour.overflow import Attempt, despite_history
 from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.scope_limits import searchable
 from model_check.behaviour.spec_caveats import unasked
@@ -145,17 +146,26 @@ def simulate(
         raise IonianError(f"walks ({walks}) and steps ({steps}) must be at least 1")
     chosen = None if properties is None else resolve_names(protocol, "property", properties)
     with guarded(protocol, "init", None):
-        if not protocol.initial_states():
+        if not protocol.initial_states(any_history=True):
             raise no_initial_state(protocol)
     task = Task(seed, walks, steps, chosen, progress, guided=not uniform)
+    checked = (p for p in protocol.ir.safety_properties if chosen is None or p.name in chosen)
+
+    def run(attempt: Attempt) -> Simulation:
+        return _audited(attempt.protocol, engine, replace(task, properties=attempt.kept(chosen)))
+
+    return despite_history(protocol, (*checked, *protocol.ir.of_kind("witness")), run)
+
+
+def _audited(protocol: Protocol, engine: str, task: Task) -> Simulation:
     try:
         return with_some_engine(engine, lambda able: _simulate(protocol, able, task))
     except AuditError as error:
-        steps = min(steps, _SECOND_OPINION)
+        steps = min(task.steps, _SECOND_OPINION)
         result = _simulate(
             protocol,
             "interpreter",
-            replace(task, steps=steps, walks=min(walks, _SECOND_OPINION // steps)),
+            replace(task, steps=steps, walks=min(task.walks, _SECOND_OPINION // steps)),
         )
         if result.trace is None:
             raise

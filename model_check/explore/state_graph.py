@@ -47,7 +47,7 @@ def state_graph(
         return numbers[state]
 
     waiting: list[State] = []
-    for state in protocol.initial_states():
+    for state in protocol.initial_states(any_history=True):
         enter(state, 0)
     depth = 0
     while waiting:

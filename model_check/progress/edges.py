@@ -1,49 +1,27 @@
 """Keeps a proof from resting on the last element of a sort in which steps count upwards.
 
-There, a step with `x + 1` is possible but never happens, so the rule would prove anything. A
-theorem says nothing about such runs. This must neither empty it, nor hide a run of the spec.
+There, a step that stores `x + 1` is possible but never happens, so the rule would prove anything.
+A theorem says nothing about such runs. This must not empty it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from model_check.behaviour.edge import exceeding
 from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.history import ir_without_history, unread_history
-from model_check.progress.reading import statements_of
 from model_check.progress.runs import Instance, with_all_variables
-from model_check.progress.theorems import Theorem
-from model_check.prove.added_sums import added_sums, growing_sorts, sort_of_sum
-from spec.language import NotEnabled, Protocol, State, Step, ir
+from spec.language import NotEnabled, State, Step, ir
 from spec.language.choices import initial_choices
-from spec.language.types import MapType, closure
+from spec.language.types import MapType, Type, closure
 
 
-def refuse_added_sums(spec: type[Protocol], theorem: Theorem) -> None:
-    """Raise SpecError if history, or what a proof adds to an action, can stop a spec's step."""
-    for whole in _specs_of(spec, theorem):
-        plain = ir_without_history(whole, unread_history(whole, theorem.stated))
-        nodes = ir.walk_all((plain.init, *plain.actions, *theorem.stated.parameters))
-        nodes += ir.walk_all((theorem.start.helper.body, theorem.goal.helper.body))
-        sorts = closure(node.type for node in nodes if isinstance(node, ir.Expr | ir.Binder))
-        # If the spec itself counts in a sort, the verdict assumes that the sort has no end.
-        ending = set(sorts) - growing_sorts(plain)
-        for sum_ in added_sums(spec.ir, plain):
-            if (sort := sort_of_sum(sum_)) in ending:
-                raise sum_.place.error(
-                    f"at the last {sort}, this would hide a step of {plain.name} from the proof; "
-                    "count in a sort of its own, or copy a value that the step has computed"
-                )
-
-
-def _specs_of(spec: type[Protocol], theorem: Theorem) -> Iterator[ir.ProtocolIR]:
-    """A class, and the bases for which its proof of a theorem counts, too."""
-    yield spec.ir
-    for base in () if spec.is_variant else spec.__bases__:
-        if "__reading__" in vars(base) and theorem.name in statements_of(base):
-            yield from _specs_of(base, theorem)
+def growing_sorts(protocol: ir.ProtocolIR) -> set[Type]:
+    """The sorts at whose end a step may leave the scope."""
+    found = exceeding(protocol, *protocol.actions)
+    return {s for name in found if protocol.variable(name).kind != "history" for s in found[name]}
 
 
 def starts_with_more_room(instance: Instance, initial: State, steps: Sequence[Step]) -> bool:

@@ -20,7 +20,7 @@ from model_check.behaviour.spec_caveats import class_caveats, removed_rules
 from model_check.behaviour.verdict import Judged, as_json
 from model_check.behaviour.wording import listed
 from model_check.explore.cross_check import small_scopes
-from model_check.progress.edges import refuse_added_sums
+from model_check.progress.edges import growing_sorts
 from model_check.progress.playing import Played, play
 from model_check.progress.reading import selected, theorems_of
 from model_check.progress.rule import claims_of
@@ -28,7 +28,6 @@ from model_check.progress.runs import Lasso, settings_of
 from model_check.progress.solving import ClaimProver, Outcome
 from model_check.progress.soundness import finite_sorts, refuse_unsound, restated
 from model_check.progress.theorems import Theorem
-from model_check.prove.added_sums import growing_sorts
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import read_ledger, solver_version
@@ -202,7 +201,6 @@ def prove_progress(
     proof = ProgressProof(spec, tuple(wanted.values()), removed, limits)
     for name, theorem in wanted.items():
         refuse_unsound(spec.ir, theorem)
-        refuse_added_sums(spec, theorem)
         proof.claims[name] = [Outcome.untried(theorem, c) for c in claims_of(spec.ir, theorem)]
     try:
         _play(proof, show)

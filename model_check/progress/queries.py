@@ -15,6 +15,7 @@ from model_check.prove import steps as symbolic
 from model_check.prove.definedness import Definedness
 from model_check.prove.environment import Frame, Ground
 from model_check.prove.obligations import IMPLICATION, Query
+from model_check.prove.sort_ends import body_of
 from model_check.prove.sorts import exists, fold_and, fold_or, forall, subterms
 from model_check.prove.values import Value
 from spec.language import ir
@@ -45,11 +46,13 @@ class _Translations:
 class _Refusals(symbolic.Steps):
     """Runs an action, and notes each path to a guard that is false."""
 
+    trusts_history = False
+
     def of(self, action: ir.Action, frame: Frame) -> z3.BoolRef:
         """The formula that a guard refuses the step. The end of a sort refuses none."""
         offered = map(is_offered, action.parameters)
         self._found = [self.formulas.holds(each, frame, False, None) for each in offered]
-        self.block(action.body, symbolic.Path(frame, Ground()))
+        self.block(body_of(self.universe.protocol, action), symbolic.Path(frame, Ground()))
         return fold_or(self._found)
 
     def effect(self, statement: ir.Statement, path: symbolic.Path) -> list[symbolic.Path]:

@@ -117,7 +117,7 @@ class _Search:
                     both(there, self._possible(steps, action, {**chosen, binder.name: x}, names))
                     for there, x in list(executor.domain(binder.domain))
                 )
-        executor.run(action.body)
+        executor.take(action)
         passes = self.circuit.any_of([self.circuit.all_of(executor.path), *executor.leaves])
         selecting = self._with({**names, **{of_step(n): v for n, v in chosen.items()}})
         return both(passes, selecting.truth(self.switched(call(steps.where))))

@@ -56,8 +56,7 @@ Also in this folder:
 - `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not
   know.
 - `sort_order.py`: the order of sorts, if the protocol gives none.
-- `sort_ends.py`: a step assumes that `x + 1` exists only where CPython evaluates it.
-- `added_sums.py`: where a proof's history could stop a step of its spec.
+- `sort_ends.py`, `history.py`: sorts with a greatest element; why history stops no step there.
 - `configurations.py`, `opaque.py`: a configuration is a name, and tests of it are relations.
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
 - `switched_off.py`: what a proof without such facts leaves out.

@@ -6,24 +6,28 @@ value: reads of a log, values of an `Option`, `x - 1`, `min` or `max` of many va
 sequence. It assumes the conditions under which CPython evaluates them. CPython ends `all`, `any`
 and `first` at the element that decides. The prover checks every element, which is more than
 necessary.
+
+The same obligation shows that history stops no step: if the rest of the next state fits, so does
+the history.
 """
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 
 import z3
 
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.extremes import has_values
 from model_check.prove.formulas import Formulas
-from model_check.prove.sort_ends import stays
+from model_check.prove.sort_ends import as_in_a_scope, equal_lengths, in_scope
 from model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from model_check.prove.steps import Path, Steps
-from model_check.prove.values import Entries, Optional, Scalar, Value
+from model_check.prove.values import Entries, Optional, Scalar
 from spec.language import ir
-from spec.language.types import SortType
+from spec.language.edge.flow import reads
+from spec.language.types import SeqType, SortType, WindowType, closure
 
 DEFINED = "defined"
 """The name for definedness in the place of a lemma."""
@@ -85,13 +89,7 @@ class Definedness:
                     for part in ir.children(expr)
                     if isinstance(part, ir.Expr)
                 ]
-                # If a part passes the end of a sort, the step ends before it comes to the
-                # expression itself.
-                reached = [
-                    self.formulas.holds(stays(part), frame, True, ground)
-                    for part in ir.children(expr)
-                ]
-                return fold_or([*parts, fold_and([*reached, self._itself(expr, frame, ground)])])
+                return fold_or([*parts, self._itself(expr, frame, ground)])
 
     def _in_turn(
         self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool
@@ -103,7 +101,6 @@ class Definedness:
         for operand in operands:
             parts.append(fold_and([*before, self.undefined(operand, frame, ground)]))
             before.append(self.formulas.holds(operand, frame, going_on, ground))
-            before.append(self.formulas.holds(stays(operand), frame, True, ground))
         return fold_or(parts)
 
     def _over(
@@ -168,19 +165,56 @@ class WatchedSteps(Steps):
     an expression without a value.
     """
 
+    trusts_history = False
+
     def __init__(self, formulas: Formulas) -> None:
         super().__init__(formulas)
         self._definedness = Definedness(formulas)
         self._claims: list[tuple[Ground, z3.BoolRef]] = []
+        self._covered: set[int] = set()
 
     def claims(self, action: ir.Action, state: State) -> list[tuple[Ground, z3.BoolRef]]:
         """For each path to each statement: what is known there, and the claim."""
         self._claims = []
-        self.paths(action, state)
-        return self._claims
+        ends = self.paths(action, state)
+        return [
+            *self._claims,
+            *(self._overflow(state, path, reads(action)) for path in ends if path.recorded),
+        ]
+
+    def _overflow(self, before: State, path: Path, used: set[str]) -> tuple[Ground, z3.BoolRef]:
+        """The claim that some history does not fit at the end of a path over `used` variables."""
+
+        def demand(check: ir.Within) -> ir.Expr | None:
+            return as_in_a_scope(check.condition) if check.of_history else None
+
+        ground, protocol = path.ground.copy(goal=True), self.universe.protocol
+        fits = fold_and([self.stays(s, frame, ground, demand) for s, frame in path.recorded])
+        positions = [sort.name for sort in protocol.sorts if sort.position]
+        for variable in protocol.variables:
+            if variable.name not in used or not any(
+                isinstance(t, SeqType | WindowType) for t in closure([variable.type])
+            ):
+                continue
+            is_short = as_in_a_scope(in_scope(variable, positions))
+            after = {} if variable.kind == "history" else path.frame.state
+            for held in dict.fromkeys(s[variable.name] for s in (before, after) if s):
+                frame = Frame({}, {variable.name: held})
+                ground.facts.append(self.formulas.holds(is_short, frame, True, None))
+        for same_length in equal_lengths(protocol) if before else ():
+            ground.facts.append(self.formulas.holds(same_length, Frame({}, before), True, ground))
+        return ground, fold_not(fits)
+
+    def block(self, statements: tuple[ir.Statement, ...], *starts: Path) -> list[Path]:
+        """All paths through some statements. The `Within` before a store has that store's claim."""
+        pairs = itertools.pairwise(statements)
+        self._covered |= {
+            id(s) for first, s in pairs if isinstance(first, ir.Within) and first.values
+        }
+        return super().block(statements, *starts)
 
     def _statement(self, statement: ir.Statement, path: Path) -> list[Path]:
-        if ir.may_lack_value(statement):
+        if id(statement) not in self._covered and ir.may_lack_value(statement):
             ground = path.ground.copy(goal=True)
             claim = self.claim(statement, path.frame, ground)
             if not z3.is_false(claim):
@@ -195,10 +229,10 @@ class WatchedSteps(Steps):
         undefined = self._definedness.undefined
         if isinstance(statement, ir.ForEach):
             binder = statement.binder
-            turn: Value = Scalar(
-                binder.type, self.universe.fresh(self.universe.sort(binder.type), binder.name)
-            )
-            return self._within(statement.body, frame.bind(binder.name, turn), ground)
+            turn = self.universe.fresh(self.universe.sort(binder.type), binder.name)
+            inner = frame.bind(binder.name, Scalar(binder.type, turn))
+            claim = self._within(statement.body, inner, ground)
+            return fold_and([self.universe.inside(turn), claim])
         return fold_or(
             [
                 undefined(part, frame, ground)
@@ -227,5 +261,5 @@ class WatchedSteps(Steps):
                     parts.append(
                         self._within(procedure.body, frame.enter(procedure, arguments), ground)
                     )
-            frame = replace(frame, state=self._merged((statement,), frame, ground))
+            frame = self._behind(statement, frame, ground)
         return fold_or(parts)

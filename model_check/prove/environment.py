@@ -163,11 +163,14 @@ class Naming:
         For a greatest element it is x itself; see `sort_ends.py`.
         """
         y = z3.Const("y!", x.sort())
+        above = lt if x.sort().name() in self.universe.roomy else le
         return self._name(
             "next",
             x,
             x.sort(),
-            lambda t: z3.And(le(x, t), z3.ForAll([y], z3.Or(le(y, x), z3.And(lt(x, t), le(t, y))))),
+            lambda t: z3.And(
+                above(x, t), z3.ForAll([y], z3.Or(le(y, x), z3.And(lt(x, t), le(t, y))))
+            ),
         )
 
     def before(self, x: z3.ExprRef, zero: z3.ExprRef) -> z3.ExprRef:

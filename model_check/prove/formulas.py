@@ -47,6 +47,7 @@ from model_check.prove.values import (
     shapes,
 )
 from spec.language import SpecError, ir
+from spec.language.edge.conditions import last_of
 from spec.language.types import (
     BOOL,
     EnumType,
@@ -146,6 +147,8 @@ class Formulas(Comparisons):
             case ir.Junction(operator=operator, operands=operands):
                 parts = [self.exact(o, frame, naming) for o in operands]
                 return fold_and(parts) if operator == "and" else fold_or(parts)
+            case ir.Fits(of=of):
+                return self._fits(of, frame, naming)
             case ir.IsNone(option=option):
                 return self.value_as(Optional, option, frame, naming).none
             case ir.Compare(operator="==" | "!=" as operator, left=left, right=right):
@@ -190,6 +193,16 @@ class Formulas(Comparisons):
                 self.refuse(expr, "`is_majority`, of a set that the state holds,")
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}`")
+
+    def _fits(self, of: ir.Expr, frame: Frame, naming: Naming) -> z3.BoolRef:
+        """Whether the sort has an element, or the last position of a sequence."""
+        new = last_of(of)
+        if str(new.type) in self.universe.roomy:
+            return self.universe.inside(self.term(new, frame, naming))
+        if not isinstance(of, ir.Neighbour | ir.Append):
+            return z3.BoolVal(True)  # without room, only a sum can exceed its sort
+        old = of.of if isinstance(of, ir.Neighbour) else last_of(of.sequence)
+        return self.exact(ir.Compare(type=BOOL, operator="<", left=old, right=new), frame, naming)
 
     def _ordered(self, operator: str, a: Value, b: Value, naming: Naming) -> z3.BoolRef:
         """`<` or `<=`.
@@ -249,7 +262,7 @@ class Formulas(Comparisons):
         match domain:
             case ir.SortDomain(type=SortType() as sort):
                 x = universe.fresh(universe.sort(sort), sort.name.lower())
-                return [((x,), _always, Scalar(sort, x))]
+                return [((x,), lambda truth, _: signed(truth, universe.inside(x)), Scalar(sort, x))]
             case ir.SortDomain():
                 return [
                     ((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)
@@ -352,6 +365,8 @@ class Formulas(Comparisons):
                     found = self.value_as(Entries, binder.domain.sequence, frame, naming)
                     i = naming.term(element)
                     within.append(signed(truth, found.has(i)))
+                elif str(binder.type) in self.universe.roomy:
+                    within.append(signed(truth, self.universe.inside(naming.term(element))))
                 return fold_and(within) if truth else fold_or(within)
             case ir.SetComprehension(element=made, binders=binders):
 
@@ -467,6 +482,8 @@ class Formulas(Comparisons):
             case ir.ExtremumOver(type=SortType()):
                 return self._extreme(expr, frame, naming)
             case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
+                if type_.name in universe.roomy:
+                    self.refuse(expr, f"a ring of {type_}, beside a value beyond its last element,")
                 x, zero = self.term(step.of, frame, naming), universe.zero(type_)
                 if step.forwards:
                     return Scalar(

@@ -40,11 +40,9 @@ _KNOWN = {
     *(ir.Compare, ir.Junction, ir.Not, ir.Conditional, ir.Quantifier, ir.First, ir.Call, ir.LetIn),
     *(ir.Member, ir.SetExpr, ir.SetOperation, ir.SetComprehension, ir.MapComprehension),
     *(ir.EmptySeq, ir.Bound, ir.At, ir.Append, ir.Slice, ir.Splice, ir.Extend),
-    *(ir.Neighbour, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
+    *(ir.Neighbour, ir.Fits, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
 }
-"""The kinds of expressions that `formulas.py`, `definedness.py` and `sort_ends.py` translate or
-refuse by name.
-"""
+"""The kinds of expressions that `formulas.py` and `definedness.py` translate or refuse by name."""
 
 
 def refuse_unknown(protocol: ir.ProtocolIR) -> None:

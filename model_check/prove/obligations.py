@@ -21,11 +21,13 @@ from model_check.prove.environment import Frame, Ground, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.needs_scope import refuse_unknown
 from model_check.prove.refinement import Abstraction
+from model_check.prove.sort_ends import body_of, in_scope
 from model_check.prove.sort_order import order_of
 from model_check.prove.sorts import FALSE, Universe
 from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Signature, Value
 from spec.language import Protocol, ir
+from spec.language.edge.steps import history_checks
 
 INITIATION = "init"
 """The name for the initial states in the place of an action."""
@@ -74,10 +76,12 @@ def obligations_of(protocol: type[Protocol]) -> list[Obligation]:
     on_steps = protocol.ir.of_kind("action_property")
     found = [
         Obligation(INITIATION, name)
-        for name in (*lemmas, *mappings, *_defined(*protocol.ir.init.body))
+        for name in (*lemmas, *mappings, *_defined(*body_of(protocol.ir, protocol.ir.init)))
     ]
     for action in protocol.ir.actions:
-        own = _defined(*action.parameters, *action.body, *(p.body for p in on_steps))
+        own = _defined(
+            *action.parameters, *body_of(protocol.ir, action), *(p.body for p in on_steps)
+        )
         found += [
             Obligation(action.name, name)
             for name in (*lemmas, *(p.name for p in on_steps), *mappings, *own)
@@ -118,7 +122,8 @@ def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) 
 
 def _defined(*nodes: object) -> tuple[str, ...]:
     """The name of the obligation that IR nodes have a value, if any of them might have none."""
-    return (DEFINED,) if ir.may_lack_value(*nodes) else ()
+    statements = (node for node in nodes if isinstance(node, ir.Statement))
+    return (DEFINED,) if ir.may_lack_value(*nodes) or history_checks(*statements) else ()
 
 
 class Encoding:
@@ -147,6 +152,11 @@ class Encoding:
         self.arithmetic = arithmetic_of(protocol, without)
         self.facts = {fact.name: fact for fact in self.ir.counting_facts}
         self.abstractions = {r.name: Abstraction(self.formulas, r) for r in self.ir.refinements}
+        for variable in self.ir.variables if self.universe.roomy else ():
+            fits = in_scope(variable, self.universe.roomy)
+            self.universe.axioms.append(
+                self.formulas.holds(fits, Frame({}, self.state), True, None)
+            )
         # Declare everything before the first query, so that every query has the same axioms.
         for name in (*self.lemmas, *self.theorems):
             self.hypothesis(name)

@@ -26,9 +26,9 @@ from model_check.behaviour.trace import scope_option
 from model_check.behaviour.verdict import Judged, as_json
 from model_check.bounded.bmc import beyond_solvers, temporal_names
 from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
-from model_check.prove.added_sums import endless_for_history
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
+from model_check.prove.history import refuse_added_bounds
 from model_check.prove.inheritance import Inheritance
 from model_check.prove.ledger import entry_of, read_ledger, solver_version
 from model_check.prove.needs_scope import refuse_what_needs_a_scope
@@ -263,7 +263,7 @@ def search_small_scopes(
         return found
     lost = {p.name for p in whole.ir.properties} - {p.name for p in protocol.ir.properties}
     own = [p.name for p in whole.ir.safety_properties if not p.topic and p.name in (*names, *lost)]
-    beyond = cross_check(small_scopes(whole, without), Claim(own), seed=seed)
+    beyond = cross_check(small_scopes(whole, without), Claim(own, history_fits=False), seed=seed)
     return found if beyond.refutation is None else beyond
 
 
@@ -323,12 +323,8 @@ def assumptions(protocol: type[Protocol]) -> list[str]:
     # The quorums of configurations are proved to intersect. This leaves the system of `--quorums`.
     which = "fixed quorums" if protocol.ir.counting_facts else "quorums"
     quorums = quorum_axioms(protocol.ir, which)
-    ends = [
-        f"{name} has no greatest element, at which the proof's history could stop a step"
-        for name in sorted(map(str, endless_for_history(protocol)))
-    ]
     stated = getattr(protocol, "rests_on", ())
-    return [*quorums, *orders, *ends, *(stated if isinstance(stated, tuple) else ())]
+    return [*quorums, *orders, *(stated if isinstance(stated, tuple) else ())]
 
 
 def _refuse_other_quorums(spec: ir.ProtocolIR) -> None:
@@ -348,6 +344,7 @@ def check_provable(protocol: type[Protocol]) -> None:
     refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
     _refuse_other_quorums(protocol.ir)
+    refuse_added_bounds(whole_of(protocol))
     name, place = protocol.ir.name, protocol.ir.place
     missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
     if missing:
@@ -457,7 +454,7 @@ def _cross_check(proof: Proof) -> CrossCheck | None:
     if not own or proof.stopped or proof.without or proof.selection.actions:
         return None
     try:
-        found = cross_check(small_scopes(protocol), Claim(own), seed=seed)
+        found = cross_check(small_scopes(protocol), Claim(own, history_fits=False), seed=seed)
     except SpecError:
         return None  # an obligation `defined` reports an expression without a value
     return found if found.refutation else None

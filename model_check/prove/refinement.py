@@ -22,7 +22,7 @@ from model_check.prove.definedness import WatchedSteps
 from model_check.prove.environment import Frame, Ground, Later, Naming, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.needs_scope import refuse_unknown
-from model_check.prove.sort_ends import stays
+from model_check.prove.sort_ends import body_of
 from model_check.prove.sorts import FALSE, exists, fold_and, fold_not, fold_or, forall
 from model_check.prove.steps import Path
 from model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
@@ -165,7 +165,10 @@ class Abstraction:
         for frame, bound, outside in self._choices(action.parameters, Frame({}, before), mentioned):
             known = ground if not bound else None
             refused = self._refused(
-                action.body, frame, known, functools.partial(self._misses, after, bound, ground)
+                body_of(self.ir, action),
+                frame,
+                known,
+                functools.partial(self._misses, after, bound, ground),
             )
             parts.append(forall(bound, fold_or([*outside, refused])))
         return fold_and(parts)
@@ -220,10 +223,9 @@ class Abstraction:
         if not statements:
             return then(frame)
         fails, first = self._fails(statements, frame, ground, then), statements[0]
+        leaves = FALSE
         if isinstance(first, ir.ForEach):
-            leaves = fold_not(self.steps.loop_stays(first, frame, ground or Ground(), surely=True))
-        else:
-            leaves = self.formulas.holds(stays(first, surely=True), frame, False, ground)
+            leaves = fold_not(self.steps.stays(first, frame, ground or Ground()))
         return fold_or([fails, leaves, self._no_value(first, frame, ground)])
 
     def _no_value(self, statement: ir.Statement, frame: Frame, ground: Ground | None) -> z3.BoolRef:
@@ -247,14 +249,14 @@ class Abstraction:
         ground: Ground | None,
         then: Callable[[Frame], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The same claim, if the first statement does not pass the end of a sort."""
+        """The same claim, apart from the end of a sort within a first statement that is a loop."""
         statement, *rest = statements
 
         def go_on(end: Frame) -> z3.BoolRef:
             return self._refused(rest, replace(frame, state=end.state), ground, then)
 
         match statement:
-            case ir.Require(condition=condition):
+            case ir.Require(condition=condition) | ir.Within(condition=condition):
                 return fold_or([self.formulas.holds(condition, frame, False, ground), go_on(frame)])
             case ir.If(condition=condition, then=block, otherwise=otherwise):
                 fails, applies = (

@@ -1,85 +1,93 @@
-"""The condition that an expression does not pass the end of an ordered sort.
+"""The ends of ordered sorts in formulas.
 
 A proof covers sorts with a greatest element, as every scope has, and sorts without one. In the
-formulas, `x + 1` of a greatest element is that element. A step that evaluates such a sum is not
-enabled. A sum in a branch that is not taken says nothing, so the condition follows CPython's
-order of evaluation.
+formulas, `x + 1` of a greatest element is that element: it is capped (`spec/language/edge`).
+
+If a sort needs room, its terms go on without end instead. A predicate tells the sort's elements
+from those beyond it, and states and binders have only the former.
+
+A sequence fits if the sort has its last position. A scope also demands the position after that. So
+the formulas allow more steps, which is safe, except where history must be shown to fit.
 """
 
 from __future__ import annotations
 
+import itertools
+from collections.abc import Collection, Iterator
 from dataclasses import replace
+from typing import Any
 
 from spec.language import ir
-from spec.language.types import BOOL, SeqType
+from spec.language.edge.capping import Sums, all_parts_fit
+from spec.language.edge.conditions import all_of, last_of
+from spec.language.edge.inlining import Inliner, with_parts
+from spec.language.edge.steps import explicit
+from spec.language.types import BOOL, SeqType, WindowType, sorts_of
 
-_TRUE = ir.Const(type=BOOL, value=True)
+
+def body_of(protocol: ir.ProtocolIR, action: ir.Action) -> tuple[ir.Statement, ...]:
+    """The statements of an action, or of `init`, for formulas."""
+    return explicit(protocol, action, Sums.ORDERED).body
 
 
-def stays(node: object, *, surely: bool = False) -> ir.Expr:
-    """The condition for an expression, or for a statement's own expressions.
+def in_scope(holder: ir.Variable | ir.Binder, sorts: Collection[str]) -> ir.Expr:
+    """The condition that a variable or a parameter exceeds none of the sorts with these names."""
+    held: ir.Expr = ir.Name(type=holder.type, name=holder.name)
+    if isinstance(holder, ir.Variable):
+        held = ir.Read(type=holder.type, variable=holder.name)
+    named = frozenset(sort for sort in sorts_of(holder.type) if sort.name in sorts)
+    return all_parts_fit(held, named, Inliner(held))
 
-    `all`, `any` and `first` end at the element that decides, so they have no exact condition.
-    By default the condition is necessary: a step may assume it. With `surely` it is sufficient.
+
+def as_in_a_scope(node: Any) -> Any:
+    """A condition in which a sequence fits only if a position follows its last one."""
+    node = with_parts(node, as_in_a_scope)
+    if isinstance(node, ir.Fits) and isinstance(node.of.type, SeqType | WindowType):
+        following = ir.Neighbour(type=node.of.type.index, of=last_of(node.of), by=1)
+        return all_of(node, replace(node, of=following))
+    return node
+
+
+def equal_lengths(protocol: ir.ProtocolIR) -> Iterator[ir.Expr]:
+    """Invariants that the text shows: sequences that begin empty, and only ever grow together.
+
+    If one such history fits, so does the other. No proof should need a lemma for that.
     """
-    if not ir.may_leave_scope(node):
-        return _TRUE
-    parts = [stays(part, surely=surely) for part in ir.children(node) if isinstance(part, ir.Expr)]
+    blocks = [
+        block
+        for node in ir.walk_all((protocol.init, *protocol.actions))
+        for block in _blocks_of(node)
+    ]
+    logs = [v for v in protocol.variables if isinstance(v.type, SeqType)]
+    changes = {v.name: [_changes_of(v, block) for block in blocks] for v in logs}
+    for pair in itertools.combinations(logs, 2):
+        one, other = (changes[v.name] for v in pair)
+        left, right = (last_of(ir.Read(type=v.type, variable=v.name)) for v in pair)
+        is_plain = set(one[0]) == {"empty"} and all(set(each) <= {"append"} for each in one[1:])
+        if is_plain and one == other and left.type == right.type:
+            yield ir.Compare(type=BOOL, operator="==", left=left, right=right)
+
+
+def _blocks_of(node: object) -> tuple[tuple[ir.Statement, ...], ...]:
     match node:
-        case ir.Junction(operator=operator, operands=operands):
-            return _in_turn(operands, operator == "and", _TRUE, surely)
-        case ir.Conditional(condition=condition):
-            tested, then, otherwise = parts
-            return _all(tested, _branch(condition, then, otherwise))
-        case ir.LetIn():
-            value, body = parts
-            return _all(value, replace(node, type=BOOL, body=body))
-        case ir.Call(helper=helper):
-            inside = replace(helper, body=stays(helper.body, surely=surely))
-            return _all(*parts, replace(node, type=BOOL, helper=inside))
-        case ir.Quantifier(binders=(binder, *_)) | ir.First(binder=binder) if not surely:
-            return stays(binder.domain)
-        case ir.First(binder=binder):
-            return _for_all((binder,), _TRUE, surely)
-        case ir.Quantifier() | ir.SetComprehension() | ir.MapComprehension() | ir.ExtremumOver():
-            return _for_all(node.binders, _all(*parts), surely)
-        case ir.Neighbour(of=of, by=1):
-            return _all(*parts, _less(of, node))
-        case ir.Append(sequence=sequence, type=SeqType(index=index)):
-            before = ir.Bound(type=index, sequence=sequence, which="last")
-            return _all(*parts, _less(before, replace(before, sequence=node)))
-        case _:
-            # CPython evaluates all parts of the other kinds that `needs_scope.py` admits.
-            return _all(*parts)
+        case ir.Action() | ir.ForEach():
+            return (node.body,)
+        case ir.Perform():
+            return (node.procedure.body,)
+        case ir.If():
+            return node.then, node.otherwise
+    return ()
 
 
-def _in_turn(tests: tuple[ir.Expr, ...], going_on: bool, rest: ir.Expr, surely: bool) -> ir.Expr:
-    """Each test, and at last `rest`, counts only if all tests before it gave `going_on`."""
-    for test in reversed(tests):
-        later = _branch(test, rest, _TRUE) if going_on else _branch(test, _TRUE, rest)
-        rest = _all(stays(test, surely=surely), later)
-    return rest
-
-
-def _for_all(binders: tuple[ir.Binder, ...], body: ir.Expr, surely: bool) -> ir.Expr:
-    for binder in reversed(binders):
-        each = _in_turn(binder.filters, True, body, surely)
-        unfiltered = (replace(binder, filters=()),)
-        every = ir.Quantifier(type=BOOL, operator="all", binders=unfiltered, body=each)
-        body = _all(stays(binder.domain, surely=surely), every)
-    return body
-
-
-def _branch(condition: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
-    if then == otherwise:
-        return then
-    return ir.Conditional(type=BOOL, condition=condition, then=then, otherwise=otherwise)
-
-
-def _all(*parts: ir.Expr) -> ir.Expr:
-    kept = tuple(part for part in parts if part != _TRUE)
-    return ir.Junction(type=BOOL, operator="and", operands=kept) if kept else _TRUE
-
-
-def _less(left: ir.Expr, right: ir.Expr) -> ir.Expr:
-    return ir.Compare(type=BOOL, operator="<", left=left, right=right)
+def _changes_of(log: ir.Variable, block: tuple[ir.Statement, ...]) -> list[str]:
+    """What the statements of a block itself do to a sequence."""
+    found = []
+    for statement in block:
+        match statement:
+            case ir.Store(variable=log.name, value=ir.EmptySeq()):
+                found.append("empty")
+            case ir.Store(variable=log.name, value=ir.Append(sequence=ir.Read(variable=log.name))):
+                found.append("append")
+            case ir.Store(variable=log.name):
+                found.append("other")
+    return found

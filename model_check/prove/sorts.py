@@ -17,6 +17,8 @@ from typing import cast
 import z3
 
 from spec.language import SpecError, ir
+from spec.language.edge.capping import Sums
+from spec.language.edge.room import roomy_sorts
 from spec.language.types import (
     BoolType,
     EnumType,
@@ -159,6 +161,8 @@ class Universe:
         self._counter = itertools.count()
         self._collecting: list[list[z3.ExprRef]] = []
         self.axioms: list[z3.BoolRef] = []
+        self.roomy = {sort.name for sort in roomy_sorts(protocol, Sums.ORDERED)}
+        """The sorts that go on without end beyond their elements (`sort_ends.py`)."""
         for sort in protocol.sorts:
             self._declare(sort)
         alone = ((ir.QuorumDomain(kind.sort, kind.cls),) for kind in protocol.quorum_kinds)
@@ -186,6 +190,18 @@ class Universe:
                 z3.ForAll([x, y, w], z3.Implies(z3.And(le(x, y), le(y, w)), le(x, w))),
                 z3.ForAll([x], le(self.zero(sort), x)),
             ]
+            if sort.name in self.roomy:
+                downwards = z3.Implies(z3.And(le(x, y), self.inside(y)), self.inside(x))
+                self.axioms += [self.inside(self.zero(sort)), z3.ForAll([x, y], downwards)]
+
+    def inside(self, x: z3.ExprRef) -> z3.BoolRef:
+        """Whether a term is an element of its sort, and does not lie in the room beyond it."""
+        name = x.sort().name()
+        return (
+            z3.Function(f"inside!{name}", x.sort(), z3.BoolSort())(x)
+            if name in self.roomy
+            else TRUE
+        )
 
     def quorum_sort(self, sort: SortType, kind: type | None = None) -> z3.SortRef:
         """The sort of the quorums of an unordered sort.

@@ -18,7 +18,7 @@ import z3
 from model_check.prove.configurations import new_group
 from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming, State
 from model_check.prove.formulas import Formulas
-from model_check.prove.sort_ends import stays
+from model_check.prove.sort_ends import body_of, in_scope
 from model_check.prove.sorts import (
     FALSE,
     TRUE,
@@ -44,7 +44,11 @@ from model_check.prove.values import (
 from model_check.prove.values import replace as replace_term
 from spec.language import ir
 from spec.language.checks import accesses
+from spec.language.edge.steps import history_checks
 from spec.language.types import BOOL, MapType, OptionType, SetType, SortType
+
+Demand = Callable[[ir.Within], ir.Expr | None]
+"""What a statement `Within` is taken to demand, if anything."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,8 @@ class Path:
     frame: Frame
     ground: Ground
     parameters: tuple[tuple[str, Value], ...] = ()
+    recorded: tuple[tuple[ir.Statement, Frame], ...] = ()
+    """The statements that ask whether history fits, each with the frame before it."""
 
     @property
     def facts(self) -> list[z3.BoolRef]:
@@ -84,6 +90,9 @@ class Path:
 class Steps:
     """The actions of a protocol as paths from a state."""
 
+    trusts_history = True
+    """Whether a path assumes that its history fits. The obligation `defined` proves that."""
+
     def __init__(self, formulas: Formulas) -> None:
         self.formulas = formulas
         self.universe = formulas.universe
@@ -93,21 +102,25 @@ class Steps:
         starts = [Path(Frame({}, state), Ground())]
         for binder in action.parameters:
             starts = [chosen for start in starts for chosen in self._choose(binder, start)]
-        return [path for start in starts for path in self.block(action.body, start)]
+        body = body_of(self.universe.protocol, action)
+        return [path for start in starts for path in self.block(body, start)]
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """A parameter as a constant of its domain, with one path for each shape that its value may
         have.
         """
         if isinstance(binder.domain, ir.TypeDomain):
-            yield path.fork().bind(binder.name, self._any_value(binder))
+            yield from self._within_sorts(
+                binder, path.fork().bind(binder.name, self._any_value(binder))
+            )
             return
         if isinstance(binder.domain, ir.SubsetDomain):
             group = new_group(self.universe, SetType(binder.domain.sort))
-            yield replace(
+            chosen = replace(
                 path.fork().bind(binder.name, group),
                 parameters=(*path.parameters, (binder.name, group)),
             )
+            yield from self._within_sorts(binder, chosen)
             return
         for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
             new = replace(
@@ -115,6 +128,10 @@ class Steps:
                 parameters=(*path.parameters, (binder.name, value)),
             )
             yield from new.assume(within(True, new.ground))
+
+    def _within_sorts(self, binder: ir.Binder, path: Path) -> list[Path]:
+        """The path on which no part of a parameter lies in the room beyond its sort."""
+        return self._assume(in_scope(binder, self.universe.roomy), True, path)
 
     def _any_value(self, binder: ir.Binder) -> Value | Lookup:
         """A parameter of `init` with any value of its type: new functions, without facts."""
@@ -134,60 +151,65 @@ class Steps:
         return paths
 
     def _statement(self, statement: ir.Statement, path: Path) -> list[Path]:
-        if not path.assume(self.stays(statement, path.frame, path.ground)):
+        def demand(check: ir.Within) -> ir.Expr | None:
+            return check.condition if self.trusts_history or not check.of_history else None
+
+        if not path.assume(self.stays(statement, path.frame, path.ground, demand)):
             return []
+        if not isinstance(statement, ir.If) and history_checks(statement):
+            path = replace(path, recorded=(*path.recorded, (statement, path.frame)))
         return self.effect(statement, path)
 
-    def stays(self, statement: ir.Statement, frame: Frame, ground: Ground) -> z3.BoolRef:
-        """What follows if a statement does not pass the end of a sort.
-
-        For a loop, this includes its body.
-        """
-        if isinstance(statement, ir.ForEach):
-            return self.loop_stays(statement, frame, ground, surely=False)
-        return self.formulas.holds(stays(statement), frame, True, ground)
-
-    def loop_stays(
-        self, loop: ir.ForEach, frame: Frame, ground: Ground, *, surely: bool
+    def stays(
+        self,
+        statement: ir.Statement,
+        frame: Frame,
+        ground: Ground,
+        demand: Demand = lambda check: check.condition,
     ) -> z3.BoolRef:
-        """The condition that no iteration passes the end of a sort.
-
-        `surely` is as in `sort_ends.stays`.
-        """
-        if not ir.may_leave_scope(loop):
+        """The condition that a statement `Within` passes, or all those in a loop."""
+        if isinstance(statement, ir.Within) and (condition := demand(statement)):
+            return self.formulas.exact(condition, frame, Naming(self.universe, ground))
+        if not isinstance(statement, ir.ForEach):
             return TRUE
-        binder, known = loop.binder, len(ground.facts)
+        if not any(isinstance(node, ir.Within) for node in ir.walk(statement)):
+            return TRUE
+        binder, known = statement.binder, len(ground.facts)
         turn = self.universe.fresh(self.universe.sort(binder.type), binder.name)
-        each = self._body_stays(
-            loop.body, frame.bind(binder.name, Scalar(binder.type, turn)), ground, surely
-        )
+        inner = frame.bind(binder.name, Scalar(binder.type, turn))
+        each = self._body_stays(statement.body, inner, ground, demand)
         if any(mentions(fact, turn) for fact in ground.facts[known:]):
             self.formulas.refuse(
-                loop.body[0], f"a value that must be named for each `{binder.name}`"
+                statement.body[0], f"a value that must be named for each `{binder.name}`"
             )
-        return forall([turn], each) if mentions(each, turn) else each
+        if not mentions(each, turn):
+            return each
+        return forall([turn], fold_or([fold_not(self.universe.inside(turn)), each]))
 
     def _body_stays(
-        self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground, surely: bool
+        self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground, demand: Demand
     ) -> z3.BoolRef:
-        naming, parts = Naming(self.universe, ground), []
+        parts = []
         for statement in body:
-            parts.append(self.formulas.exact(stays(statement, surely=surely), frame, naming))
+            parts.append(self.stays(statement, frame, ground, demand))
             if isinstance(statement, ir.If):
-                test = self.formulas.exact(statement.condition, frame, naming)
-                then = self._body_stays(statement.then, frame, ground, surely)
-                otherwise = self._body_stays(statement.otherwise, frame, ground, surely)
+                test = self.formulas.exact(
+                    statement.condition, frame, Naming(self.universe, ground)
+                )
+                then = self._body_stays(statement.then, frame, ground, demand)
+                otherwise = self._body_stays(statement.otherwise, frame, ground, demand)
                 parts.append(fold_if(test, then, otherwise))
-            if isinstance(statement, ir.Perform):
-                inner = frame.enter(statement.procedure, statement.arguments)
-                parts.append(self._body_stays(statement.procedure.body, inner, ground, surely))
-            frame = replace(frame, state=self._merged((statement,), frame, ground))
+            frame = self._behind(statement, frame, ground)
         return fold_and(parts)
 
+    def _behind(self, statement: ir.Statement, frame: Frame, ground: Ground) -> Frame:
+        """The frame after a statement within a loop."""
+        if isinstance(statement, ir.Let):
+            return frame.bind(statement.name, Later(statement.value, frame))
+        return replace(frame, state=self._merged((statement,), frame, ground))
+
     def effect(self, statement: ir.Statement, path: Path) -> list[Path]:
-        """The paths through a statement, whether or not its own expressions pass the end of
-        a sort.
-        """
+        """The paths through a statement, whether or not it stays within the scope."""
         match statement:
             case ir.Require(condition=condition, rule=rule):
                 return (
@@ -195,6 +217,8 @@ class Steps:
                     if rule and rule in self.formulas.without
                     else self._assume(condition, True, path)
                 )
+            case ir.Within():
+                return [path]
             case ir.Let(name=name, value=value):
                 return self._let(name, value, path)
             case ir.If(condition=ir.Constant(), then=[ir.Store(keys=[_, *_])], otherwise=[]) if (
@@ -408,6 +432,10 @@ class Steps:
                             procedure.body, frame.enter(procedure, arguments), ground
                         ),
                     )
+                case ir.Let():
+                    frame = self._behind(statement, frame, ground)
+                case ir.Within():
+                    pass
                 case _:
                     self.formulas.refuse(statement, f"`{type(statement).__name__}` within a `for`")
         return frame.state

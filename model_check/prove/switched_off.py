@@ -7,8 +7,10 @@ from dataclasses import replace
 from itertools import combinations
 
 from model_check.behaviour.caveats import Caveat, naming
+from model_check.behaviour.edge import history_as_bound
 from model_check.behaviour.switches import left_out_properties
 from model_check.prove.counting import monotonicity
+from model_check.prove.history import counters_of_their_own
 from spec.language import Protocol, SpecError
 from spec.language.protocol import refresh
 from spec.language.switches import without_switches
@@ -17,13 +19,17 @@ _FIX = "the proof has no counting_facts"
 
 
 def provable_part(load: Callable[[], type[Protocol]]) -> type[Protocol]:
-    """The protocol without the switches that bring quorums about which it states no fact."""
+    """The protocol without the switches that bring quorums about which it states no fact.
+
+    History that counts in a sort of its own is a plain variable in it (`history.py`).
+    """
     spec = load()
     refresh(spec)
     names = _with_configurations(spec)
-    if not names:
+    counters = counters_of_their_own(spec.ir)
+    if not names and not counters:
         return spec
-    part = without_switches(spec.ir, names)
+    part = without_switches(history_as_bound(spec, counters).ir, names)
     kept = {p.name for p in part.properties}
     lost = {p.name for p in spec.ir.properties} - kept
     properties = (

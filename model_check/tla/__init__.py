@@ -5,7 +5,7 @@ distinct states as Ionian, and tests check that. Docstrings and comments of the 
 
 A spec's statements run in order; a TLA+ action is one formula. `steps.py` therefore computes what
 each variable holds at the end, as an expression over the state before. Leaving the scope disables
-an action in Ionian, so `bounds.py` writes this condition as a guard. TLC evaluates conjunctions
+an action in Ionian, so a guard demands that each stored value fits. TLC evaluates conjunctions
 from the left, so an expression that has a value only under its guard stays behind that guard. Only
 names that TLA+ does not allow are rejected.
 

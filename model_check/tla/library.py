@@ -25,9 +25,6 @@ Splice(s, i, w) == SubSeq(s, 1, i - 1) \o SubSeq(w.entries, i - w.after, Len(w.e
 Extend(s, w) == s \o SubSeq(w.entries, Len(s) - w.after + 1, Len(w.entries))""",
     "Least": r"""\* The least element of a set of numbers, None where it is empty.
 Least(S) == IF S = {} THEN None ELSE CHOOSE x \in S : \A y \in S : x <= y""",
-    "FirstOf": r"""\* The set with only the first element of S, in TLC's order.
-\* Python's any(...) and all(...) look no further.
-FirstOf(S) == IF S = {} THEN {} ELSE {CHOOSE x \in S : TRUE}""",
     "Sum": r"""\* The sum of the values of a function.
 Sum(f) ==
     LET RECURSIVE over(_)

@@ -4,11 +4,11 @@ constants, sorts, records, variables, operators, Init, actions, properties.
 
 from __future__ import annotations
 
+from model_check.behaviour.edge import sorts_passed
 from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.fairness import Entry, Fairness, Part
 from model_check.behaviour.known_kinds import refuse_unknown_kinds
 from model_check.tla import layout as tla
-from model_check.tla.bounds import stays
 from model_check.tla.comments import block, prose
 from model_check.tla.expressions import Translator
 from model_check.tla.layout import Bullet, Piece, atom
@@ -62,14 +62,11 @@ class Module:
         self.defined: set[str] = self._defined()
         self._refuse_names()
         # No bound variable may have a helper's name, even if the helper is defined later.
-        self.globals: set[str] = self.defined | {
-            wanted
-            for n in self.nodes
-            if isinstance(n, ir.Call)
-            for wanted in (n.helper.name, _in_scope(n.helper))
-        }
+        called = {node.helper.name for node in self.nodes if isinstance(node, ir.Call)}
+        self.globals: set[str] = self.defined | called
+        self.growing = sorts_passed(self.ir.init, *self.ir.actions)
         self.helpers: list[str] = []
-        self._made: dict[tuple[int, str], str] = {}
+        self._made: dict[int, str] = {}
         self._used: set[str] = set()
         self._leaving: dict[str, str] = {}
         """For each action that may leave the scope, the operator that says so."""
@@ -116,30 +113,16 @@ class Module:
 
     def helper(self, helper: ir.Helper) -> str:
         """The operator for a helper. The first call defines it."""
-        return self._operator(helper, helper.name, lambda t: t(helper.body), prose(helper.doc))
-
-    def in_scope(self, helper: ir.Helper) -> str:
-        """The operator that says whether the evaluation of a helper stays within the scope."""
-        return self._operator(
-            helper,
-            _in_scope(helper),
-            lambda t: stays(t, helper.body),
-            (f"Whether `{helper.name}` stays within the scope.",),
-        )
-
-    def _operator(
-        self, helper: ir.Helper, wanted: str, body: object, comment: tuple[str, ...]
-    ) -> str:
-        key = (id(helper), wanted)
+        key = id(helper)
         if key not in self._made:
             translate = Translator(self)
             names = [translate.bind(n) for n, _ in helper.parameters]
-            piece: Piece = body(translate)  # type: ignore[operator]  # one of the two above
-            name = fresh(wanted, self.defined)
+            piece = translate(helper.body)
+            name = fresh(helper.name, self.defined)
             self.defined.add(name)
             self.globals.add(name)
             self._made[key] = name
-            self.helpers.append(definition(name, names, piece, comment))
+            self.helpers.append(definition(name, names, piece, prose(helper.doc)))
         return self._made[key]
 
     def is_helper(self, name: str) -> bool:
@@ -290,7 +273,7 @@ class Module:
                 for b in self.ir.init.parameters
             ]
             piece = formula(
-                step.run(self.ir.init.body), tuple(v.name for v in self.ir.variables), prime=""
+                step.take(self.ir.init), tuple(v.name for v in self.ir.variables), prime=""
             )
         for domain, name in reversed(bounds):
             piece = tla.quantified("\\E", [tla.bound(name, domain)], piece)
@@ -300,7 +283,7 @@ class Module:
         """One action as an operator of its parameters."""
         step = Stepper(self)
         names = [step.translate.bind(b.name) for b in action.parameters]
-        path = step.run(action.body)
+        path = step.take(action)
         changed = written(path)
         order = [v.name for v in self.ir.variables]
         kept = tuple(v for v in order if v not in changed)
@@ -343,6 +326,8 @@ class Module:
                 continue
             step = Stepper(self)
             names = [step.translate.bind(b.name) for b in action.parameters]
+            if (leaves := leaving(step.take(action))) == tla.FALSE:
+                continue
             name = fresh(f"{action.name}_leaves_scope", self.defined | self.globals)
             self.defined.add(name)
             self._leaving[action.name] = name
@@ -350,7 +335,7 @@ class Module:
                 definition(
                     name,
                     names,
-                    leaving(step.run(action.body)),
+                    leaves,
                     (f"Whether `{action.name}` is impossible only because of the scope.",),
                 )
             )
@@ -494,11 +479,6 @@ def _typed(variable: ir.Variable) -> Piece:
             "\\subseteq", tla.RELATION, atom(variable.name), type_set(variable.type.of)
         )
     return tla.bound(variable.name, type_set(variable.type))
-
-
-def _in_scope(helper: ir.Helper) -> str:
-    """The preferred name of the operator that says whether a helper stays within the scope."""
-    return f"{helper.name}_in_scope"
 
 
 def _doc(cls: type) -> tuple[str, ...]:

@@ -14,12 +14,13 @@ from functools import reduce
 from typing import TYPE_CHECKING
 
 from model_check.tla import layout as tla
-from model_check.tla.bounds import stays
 from model_check.tla.comments import above
 from model_check.tla.expressions import Translator, function
 from model_check.tla.layout import Bullet, Piece, atom
 from spec.language import ir
 from spec.language.checks import accesses
+from spec.language.edge.capping import Sums
+from spec.language.edge.steps import explicit
 
 if TYPE_CHECKING:
     from model_check.tla.module import Module
@@ -150,6 +151,10 @@ class Stepper:
 
     # --- statements
 
+    def take(self, action: ir.Action) -> Path:
+        """Run a whole action, or `init`."""
+        return self.run(explicit(self.protocol.ir, action, Sums.EXACT).body)
+
     def run(self, body: tuple[ir.Statement, ...], last: bool = True) -> Path:
         """Run statements.
 
@@ -165,19 +170,18 @@ class Stepper:
         match statement:
             case ir.Require():
                 self._require(statement)
+            case ir.Within():
+                self._within(statement)
             case ir.Let(name=name, value=value):
                 self._let(name, value, above(statement.place))
             case ir.Store(variable=variable, keys=keys, value=value):
-                self._within(*keys, value)
                 at, new = tuple(map(self.translate, keys)), self.translate(value)
                 self._put(variable, at, new, above(statement.place))
             case ir.Insert(variable=variable, keys=keys, element=element):
-                self._within(*keys, element)
                 self._change(
                     variable, keys, self.translate(element), "\\cup", above(statement.place)
                 )
             case ir.Remove(variable=variable, keys=keys, element=element):
-                self._within(*keys, element)
                 self._change(variable, keys, self.translate(element), "\\", above(statement.place))
             case ir.If():
                 self._if(statement, last)
@@ -200,18 +204,13 @@ class Stepper:
                 piece = tla.quantified("\\A", [tla.bound(*loop)], piece)
         self.path.items.append(kind(piece, comments))
 
-    def _within(self, *expressions: ir.Expr) -> None:
-        """Add a guard: the evaluation stays within the scope."""
-        self._guard(
-            tla.conjunction(*(stays(self.translate, e) for e in expressions)),
-            ("Within the scope.",),
-            Limit,
-        )
+    def _within(self, statement: ir.Within) -> None:
+        """Add a guard: the new value fits. History stops no step, and would violate `TypeOK`."""
+        if not statement.of_history:
+            self._guard(self.translate(statement.condition), ("Within the scope.",), Limit)
 
     def _require(self, statement: ir.Require) -> None:
         comments = above(statement.place)
-        # CPython evaluates the condition of a removed rule, too.
-        self._within(statement.condition)
         if statement.rule in self.protocol.without and statement.rule:
             self._guard(
                 None,
@@ -233,7 +232,6 @@ class Stepper:
             self._guard(part, comments if i == 0 else ())
 
     def _let(self, name: str, value: ir.Expr, comments: tuple[str, ...]) -> None:
-        self._within(value)
         self._bind(name, self.translate(value), comments)
 
     def _bind(self, name: str, value: Piece, comments: tuple[str, ...] = ()) -> None:
@@ -278,7 +276,6 @@ class Stepper:
 
     def _perform(self, procedure: ir.Procedure, arguments: tuple[ir.Expr, ...], last: bool) -> None:
         """Run a procedure in place, with its names bound to the arguments."""
-        self._within(*arguments)
         given = [self.translate(a) for a in arguments]
         saved = dict(self.translate.bound)
         for (name, _), value in zip(procedure.parameters, given, strict=True):
@@ -289,7 +286,6 @@ class Stepper:
     # --- branches
 
     def _if(self, statement: ir.If, last: bool) -> None:
-        self._within(statement.condition)
         condition = self.translate(statement.condition)
         if condition in (tla.TRUE, tla.FALSE):
             self.run(statement.then if condition == tla.TRUE else statement.otherwise, last)

@@ -7,9 +7,8 @@ rejected there, with file, line, column and what to write instead.
 
 Engines rest on these rules:
 
-- **Leaving the scope disables the action.** `x + 1` at the greatest element and `append` to a full
-  sequence do. So every state space is finite without constraints. Properties may use neither, so
-  none can hide a state.
+- **Only storing leaves the scope.** `x + 1` and `append` may exceed their sorts. A step whose next
+  state would hold such a value is not enabled, so every state space is finite (`edge/`).
 - **An expression without a value is an error of the spec**: a field of None, a read past the end,
   `x - 1` at 0. CPython would pass None on in silence where it is stored, put into a record or given
   to a helper. There the parser asks for a guard (`narrowing.py`).

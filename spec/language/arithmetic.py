@@ -1,8 +1,8 @@
 """Parses unary and binary operators, and plain numbers: `self.term[n] + 2`, `a | b`, `len(votes)`,
 `sum(...)`.
 
-An element plus a number is an element: an action may leave the scope with it. A number plus an
-element is a number, which has no bound.
+An element plus a number is an element, which may lie beyond the scope (`edge/`). A number plus an
+element is a number.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import NoReturn
 from spec.language import ir
 from spec.language.annotations import type_of_class
 from spec.language.binders import Binders
-from spec.language.operators import REFERENCE, in_sum
+from spec.language.operators import REFERENCE
 from spec.language.source import count
 from spec.language.types import (
     BOOL,
@@ -45,16 +45,15 @@ class Arithmetic(Binders):
         operator = _ARITHMETIC[type(node.op)]
         by = self.parse(node.right)
         right = self.number(node.right, by)
-        self._shown_before(node.left, left, right)
         if is_ordered(left.type) and operator in ("+", "-"):
             if is_ordered(by.type) and by.type != left.type:
                 instead = f"write int({ast.unparse(node.right)}) if you mean its number"
                 self.source.error(
                     node, f"`{ast.unparse(node)}` combines {left.type} and {by.type}", instead
                 )
-            return self._shifted(node, left, operator, right)
+            return self._shifted(left, operator, right)
         if operator in ("//", "%"):
-            self._check_division(node, left, right, expected)
+            self._check_divisor(node, right)
         return ir.Arithmetic(
             type=INT, operator=operator, left=self.number(node.left, left), right=right
         )
@@ -85,12 +84,6 @@ class Arithmetic(Binders):
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """One sequence after another."""
         right = self.parse(node.right, type_)
-        self._shown_before(node.left, left, right)
-        if not self.env.in_action:
-            found = f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope"
-            self.source.error(
-                node, found, "join the sequences in an action, or compare their entries"
-            )
         return ir.Concat(type=type_, left=left, right=right)
 
     def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
@@ -106,27 +99,15 @@ class Arithmetic(Binders):
             right=self.number(node.operand, self.parse(node.operand)),
         )
 
-    def _shifted(self, node: ast.BinOp, of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
+    @staticmethod
+    def _shifted(of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
         """The element that is a number away from another one."""
-        found: ir.Expr = ir.Shift(type=of.type, of=of, operator=operator, by=by)
         if isinstance(by, ir.Const) and by.value == 1:
-            found = ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
-        if not self.env.in_action and ir.may_leave_scope(found) and not ir.may_leave_scope(of, by):
-            instead = (
-                f"write int({ast.unparse(node.left)}) {operator} {in_sum(node.right)}, "
-                "a plain number without a bound"
-            )
-            self.source.error(
-                node,
-                f"a property cannot use `{ast.unparse(node)}`, which may exceed the scope",
-                instead,
-            )
-        return found
+            return ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
+        return ir.Shift(type=of.type, of=of, operator=operator, by=by)
 
-    def _check_division(
-        self, node: ast.BinOp, left: ir.Expr, right: ir.Expr, expected: Type | None
-    ) -> None:
-        """Refuse a divisor that may be 0, and a remainder that would never come round."""
+    def _check_divisor(self, node: ast.BinOp, right: ir.Expr) -> None:
+        """Refuse a divisor that may be 0."""
         if not (
             isinstance(right, ir.SortSize)
             or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)
@@ -137,31 +118,6 @@ class Arithmetic(Binders):
                 f"the divisor `{text}` may be 0",
                 "divide by a positive number that is written out, by a constant of the module, "
                 "or by len(Node)",
-            )
-        if (
-            isinstance(left, (ir.Neighbour, ir.Shift))
-            and ir.may_leave_scope(left)
-            and isinstance(node.left, ast.BinOp)
-        ):
-            inner, sign = node.left, _ARITHMETIC[type(node.left.op)]
-            text = f"(int({ast.unparse(inner.left)}) {sign} {in_sum(inner.right)})"
-            instead = f"write {text}, a plain number without a bound"
-            if expected == left.type:
-                instead = (
-                    f"write {expected}(0) + {text} {_ARITHMETIC[type(node.op)]} "
-                    f"{ast.unparse(node.right)}"
-                )
-            if (
-                isinstance(left, ir.Neighbour)
-                and isinstance(node.op, ast.Mod)
-                and right == ir.SortSize(type=INT, of=left.type)
-            ):
-                instead = f"write next_in_ring({ast.unparse(inner.left)})"
-            self.source.error(
-                node.left,
-                f"`{ast.unparse(inner)}` leaves the scope after the last element, "
-                "before the division",
-                instead,
             )
 
     def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:

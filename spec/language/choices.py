@@ -10,7 +10,8 @@ from typing import Any
 
 from spec.language import ir
 from spec.language.context import Context, activate, active
-from spec.language.errors import LeavesScope, NotEnabled, ScopeError, short_path
+from spec.language.edge.running import run
+from spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled, ScopeError, short_path
 from spec.language.live.reading import reading_of, until_read_again
 from spec.language.set_order import AscendingSet, ascending
 from spec.language.types import (
@@ -122,7 +123,7 @@ def enabled(action: Callable[..., None], /, *arguments: Any) -> bool:
     if found is None:
         return False  # a variant has dropped it
     every = _completed(found.parameters, arguments, vars(method.__self__), {})
-    return any(_passes_guards(method.__func__, method.__self__, each) for each in every)
+    return any(_passes_guards(found.name, method.__self__, each) for each in every)
 
 
 @until_read_again
@@ -154,16 +155,20 @@ def _completed(
         yield from _completed(parameters[1:], given[1:], variables, chosen | {binder.name: value})
 
 
-def _passes_guards(action: Callable[..., None], frame: object, arguments: tuple[Any, ...]) -> bool:
+def _passes_guards(action: str, frame: object, arguments: tuple[Any, ...]) -> bool:
     """Run an action on a copy of the state."""
     trial = object.__new__(type(frame))
     for name, value in vars(frame).items():
         vars(trial)[name] = value.thawed() if isinstance(value, Changeable) else value
+    has_exceeded = active().exceeded
     try:
-        action(trial, *arguments)
-    except LeavesScope:
-        # The parser has checked that no guard comes after a sum (`enabling.py`).
-        return True
+        run(reading_of(type(frame)).whole, trial, action, arguments)
+    except LeavesScope as leaving:
+        return not leaving.is_forbidden
+    except HistoryOverflow:
+        return True  # the parser has checked that no guard follows (`enabling.py`)
     except NotEnabled:
         return False
+    finally:
+        active().exceeded = has_exceeded
     return True

@@ -63,7 +63,6 @@ class Comparisons(Names):
         a, b = self._compared(left, right)
         if operator not in ("==", "!="):
             a, b = self._unwrapped(a), self._unwrapped(b)
-            self._shown_before(left, a, b)
             if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
                 # The number may lie beyond the scope.
                 a, b = (self._plain(x) for x in (a, b))
@@ -186,16 +185,20 @@ class Comparisons(Names):
         )
 
     def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
-        """`n in Node`, which the type of n shows. It is true, unless n has no value."""
+        """`n in Node`, which is true unless n is a sum beyond the last element."""
         type_ = read_type(self.source, right)
         if not isinstance(type_, SortType | EnumType):
             self.source.error(right, f"`in` needs a set, got the type {type_}", "remove the test")
-        return self.after_evaluating(
-            [self.parse(left, type_)], ir.Const(type=BOOL, value=True, place=place)
-        )
+        element = self.parse(left, type_)
+        if not type_.ordered:
+            return self.after_evaluating([element], ir.Const(type=BOOL, value=True, place=place))
+        each = ir.Name(type=type_, name=self.env.unique("each"))
+        same = ir.Compare(type=BOOL, operator="==", left=element, right=each, place=place)
+        binders = (ir.Binder(each.name, type_, ir.SortDomain(type_)),)
+        return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same, place=place)
 
     def after_evaluating(self, evaluated: list[ir.Expr], result: ir.Expr) -> ir.Expr:
-        """A condition that Python reaches only if some values exist, and stay within the scope."""
+        """A condition that Python reaches only if some values exist. A sum may be a key."""
         for value in reversed(evaluated):
             if ir.may_lack_value(value) or ir.may_leave_scope(value):
                 name = self.env.unique("compared")
@@ -211,7 +214,7 @@ class Comparisons(Names):
         pairs = [self._compared(left, choice) for choice in right.elts]
         later = [choice for _, choice in pairs[1:]]
         partial = ir.may_lack_value(*later) or ir.may_leave_scope(*later)
-        if partial and all(choice.type != INT for _, choice in pairs):
+        if ir.may_lack_value(*later) and all(choice.type != INT for _, choice in pairs):
             return self._among_all(pairs, place)
         tests = [
             ir.Compare(type=BOOL, operator="==", left=a, right=b, place=place) for a, b in pairs

@@ -59,6 +59,8 @@ class Context:
     """The class of quorums and subsets (`set_order.py`)."""
     quorum_sizes: Mapping[type, int] = field(default_factory=dict)
     """The size of the quorums of each kind (`quorum_kinds.py`), and the least for its sort."""
+    exceeded: bool = field(default=False, compare=False)
+    """Whether the present step has made a value beyond its sort (`edge/running.py`)."""
 
 
 _active: list[Context] = []

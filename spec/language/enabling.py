@@ -5,7 +5,8 @@ helper, so they know nothing of `enabled`. The two agree if each guard can be de
 before the step. So two kinds of guards are refused:
 
 - one that reads a variable which the action has changed before;
-- one that comes after a sum or an `append`. At the edge of the scope, CPython would never reach it.
+- one that comes after a sum, if the action may use a map at a key beyond the scope. CPython would
+  never reach that guard.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from dataclasses import dataclass, field, replace
 from typing import NoReturn
 
 from spec.language import ir
+from spec.language.edge.lookups import may_lack_entry
 from spec.language.types import BOOL
 
 _TRUE = ir.Const(type=BOOL, value=True)
@@ -52,6 +54,7 @@ class Enabling:
     ) -> None:
         self.action, self.register, self.asked = action, register, asked
         self.history = {name for name, v in variables.items() if v.kind == "history"}
+        self._may_lack_entry = may_lack_entry(action)
 
     def helper(self, given: int) -> ir.Helper:
         """A helper of the first parameters: whether the guards pass for some values of the rest."""
@@ -139,9 +142,9 @@ class Enabling:
     def _check(self, condition: ir.Expr, before: _Before) -> None:
         """Refuse a condition of a guard that the state before the step does not decide."""
         line = condition.place.line
-        if before.sum is not None:
+        if before.sum is not None and self._may_lack_entry:
             found = f"line {before.sum.place.line} may leave the scope before the guard"
-            instead = "put the guards first, or write `int(x) + 1` in place of `x + 1`"
+            instead = "put the guards first, and write `int(x) + 1` in them in place of `x + 1`"
             self._refuse(f"{found} in line {line} is decided; {instead}")
         # A guard that reads history has a message of its own (`checks.py`).
         if (variable := self._stale(condition, before)) and variable not in self.history:

@@ -18,7 +18,7 @@ class Environment:
     Attributes:
         states: The names of states: False for the present one (`self`), True for the next one
             (`after`).
-        in_action: Whether an expression may leave the scope.
+        in_action: Whether the variables may still change after an expression has read them.
         writable: Whether a statement may change variables.
         method: The method whose text is read. It gives `super()` its meaning.
     """

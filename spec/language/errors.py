@@ -44,6 +44,12 @@ class SpecError(IonianError):
         return found[0]
 
 
+class HistoryOverflow(SpecError):
+    """A step or an initial state fits the scope, but a history variable after it does not."""
+
+    variable = ""
+
+
 class ScopeError(IonianError):
     """A scope that does not fit the spec (unknown sort, a size below one, too large)."""
 
@@ -110,4 +116,13 @@ class ForbiddenByRule(NotEnabled):
 
 
 class LeavesScope(NotEnabled):
-    """The action would leave the scope, hence is not enabled in it."""
+    """The step stores a value that the scope does not have, at this line of the spec."""
+
+    def __init__(self, reason: str = "", file: str = "", line: int = 0) -> None:
+        super().__init__(reason)
+        self.file, self.line = file, line
+
+    @property
+    def is_forbidden(self) -> bool:
+        """Whether a guard after the store has failed, too."""
+        return isinstance(self.__cause__, NotEnabled)

@@ -141,10 +141,7 @@ class ExpressionParser(Maps):
         with self.env.inner():
             binders = self.binders(generator.generators)
             body = self.condition(generator.elt)
-            found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
-            if ir.may_leave_scope(found):
-                self._refuse_fixed_order(generator, "a sum in it may leave the scope", object)
-        return found
+        return ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
 
     def _refuse_fixed_order(self, generator: ast.GeneratorExp, reason: str, kind: type) -> None:
         """Refuse to go through a fixed value where the order matters. Python's is not ascending."""
@@ -218,7 +215,6 @@ class ExpressionParser(Maps):
             node, 2, "two values", f"{operator}(a, b), or {operator}(self.term[n] for n in Node)"
         )
         left, right = map(self._unwrapped, self._alike(a, b, None))
-        self._shown_before(a, left, right)
         self._check_order(node, operator, left.type)
         return ir.Extremum(type=left.type, operator=operator, left=left, right=right)
 
@@ -310,14 +306,6 @@ class ExpressionParser(Maps):
                 f"write {type_}({', '.join(names)})",
             )
         fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
-        if list(given) != names and ir.may_lack_value(*fields) and ir.may_leave_scope(*fields):
-            # Whether the step is an error or not enabled depends on which field Python evaluates
-            # first.
-            self.source.error(
-                node,
-                f"the fields stand in another order than in {type_}, and this order matters here",
-                f"write them in the order {', '.join(names)}",
-            )
         return ir.RecordExpr(type=type_, fields=fields)
 
     def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
@@ -373,12 +361,6 @@ class ExpressionParser(Maps):
         window = WindowType(type_.index, type_.of)
         match name, node.args:
             case "append", [entry]:
-                if not self.env.in_action:
-                    self.source.error(
-                        node,
-                        "a property cannot use `.append(...)`, which may exceed the scope",
-                        "append in an action",
-                    )
                 return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of))
             case "window", [after, last]:
                 return ir.Slice(
@@ -417,11 +399,6 @@ class ExpressionParser(Maps):
                 node,
                 f"`{helper.name}` returns no value",
                 "call it on a line of its own, in an action",
-            )
-        if not self.env.in_action and ir.may_leave_scope(helper.body):
-            instead = "let it return a plain number, as in `-> int` and int(x) + 1"
-            self.source.error(
-                node, f"a property cannot call `{helper.name}`, which may exceed the scope", instead
             )
         return ir.Call(
             type=helper.body.type,

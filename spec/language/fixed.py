@@ -253,7 +253,11 @@ class FixedValues(Constants):
         """A helper evaluates each key once, and gives the table its name in an export."""
         place, doc = self.source.place(fixed.node), f"The fixed value `{fixed.name}`."
         typed = tuple((parameter.name, parameter.type) for parameter in parameters)
-        helper = self.definitions.generated(ir.Helper(name, typed, body, doc, place))
+        has_entry = None
+        if fixed.keys and fixed.default is None:
+            names = _parameters(fixed.keys, "key")
+            has_entry = has_row([self._tests(fixed, names, keys) for keys, _ in fixed.rows])
+        helper = self.definitions.generated(ir.Helper(name, typed, body, doc, place, has_entry))
         return ir.Call(type=body.type, helper=helper, arguments=tuple(arguments), place=place)
 
     # --- keys

@@ -85,12 +85,6 @@ class Maps(Arithmetic):
             wanted = wanted or MapType(types, entries[keys].type)
         assert wanted is not None
         ascending = sorted(entries.items(), key=lambda entry: numbers(entry[0]))
-        values = list(entries.values())
-        may_fail_twice = ir.may_lack_value(*values) and ir.may_leave_scope(*values)
-        if may_fail_twice and ascending != list(entries.items()):
-            # Whether the step is an error or not enabled depends on which value comes first.
-            found = "the keys are not in ascending order, and the order matters here"
-            self.source.error(node, found, "begin with the least key")
         return self.fixed.listed_map("this map", node, wanted, ascending)
 
     def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:

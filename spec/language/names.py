@@ -182,7 +182,6 @@ class Names(Operators):
             if isinstance(node.slice, ast.Slice):
                 self._refuse_slice(node, base)
             position = self.position(node.slice, base.type.index)
-            self._shown_before(node.value, base, position)
             return ir.At(type=base.type.of, sequence=base, position=position)
         self.source.error(
             node,

@@ -7,6 +7,7 @@ import copy
 from typing import TYPE_CHECKING
 
 from spec.language import ir
+from spec.language.edge.capping import capped
 from spec.language.environment import Environment
 from spec.language.live.functions import Definition
 from spec.language.signatures import annotation_of, check_signature, parameter_type
@@ -56,7 +57,7 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
         tree.name,
         "invariant" if kind == "lemma" else kind,
         on_step,
-        body,
+        capped(body),
         docstring(tree),
         source.place(tree),
         topic,
@@ -101,12 +102,12 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
         tree.name,
         kind,
         False,
-        body,
+        capped(body, *parameters),
         docstring(tree),
         source.place(tree),
         "",
         tuple(parameters),
-        premise,
+        premise and capped(premise, *parameters),
     )
 
 
@@ -185,4 +186,15 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
             f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}",
         )
     assignments = tuple((name, parser.kept(given[name], type_)) for name, type_ in wanted.items())
+    for name, value in assignments:
+        _refuse_sums(name, value)
     return ir.Refinement(tree.name, target, assignments, docstring(tree), source.place(tree))
+
+
+def _refuse_sums(variable: str, value: ir.Expr) -> None:
+    """Every state must have an abstract state within the scope."""
+    for sum_ in ir.leaving_scope(value):
+        found = f"the value of `{variable}` in a refinement mapping may exceed the scope"
+        raise sum_.place.error(
+            f"{found}; compare plain numbers such as int(x) + 1, or use a variable"
+        )

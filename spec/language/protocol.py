@@ -10,7 +10,7 @@ import functools
 import itertools
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from types import FunctionType
@@ -20,7 +20,9 @@ from spec.language import ir as tree
 from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
 from spec.language.dropping import without_parts
+from spec.language.edge.running import run
 from spec.language.errors import (
+    HistoryOverflow,
     NotEnabled,
     ScopeError,
     SpecError,
@@ -204,6 +206,16 @@ class State:
             else:
                 lines.append(_change(name, old, new))
         return lines
+
+
+class Overgrown(State):
+    """A state whose history does not fit the scope. A run may go on from it; a search cannot."""
+
+    __slots__ = ("__overflow__",)
+
+    def __init__(self, state: State, overflow: HistoryOverflow) -> None:
+        super().__init__(state._names, state._values)
+        self.__overflow__ = overflow
 
 
 def _key(key: object) -> str:
@@ -466,13 +478,16 @@ class Protocol:
             frame.__dict__[name] = value.thawed() if name in thaw else value
         return frame
 
-    def initial_states(self) -> list[State]:
-        """All initial states, in the order of init's parameters."""
+    def initial_states(self, *, any_history: bool = False) -> list[State]:
+        """All initial states, in the order of init's parameters.
+
+        Raises HistoryOverflow if the history of one does not fit, unless `any_history` will do.
+        """
         found = []
         for arguments in initial_choices(self.ir.init, self.context):
             with suppress(NotEnabled):
                 found.append(self.initial_state(*arguments))
-        return list(dict.fromkeys(found))
+        return list(dict.fromkeys(found if any_history else map(within_scope, found)))
 
     def initial_state(self, *arguments: Any) -> State:
         """The initial state for arguments of init; NotEnabled where a guard of it fails."""
@@ -485,8 +500,7 @@ class Protocol:
             frame.__dict__[variable.name] = Map(
                 {key if len(key) > 1 else key[0]: Seq.empty(ChannelSlot) for key in ends}
             )
-        getattr(frame, self.ir.init.name)(*arguments)
-        return self._freeze(self._names, frame.__dict__)
+        return _after(self, frame, self.ir.init.name, arguments)
 
     def enabled(self, state: State) -> list[Step]:
         """The steps enabled in a state, in the order of actions and arguments."""
@@ -521,10 +535,9 @@ class Protocol:
         activate(self.context)
         frame = self.frame(state, self._maps[step.action])
         try:
-            getattr(frame, step.action)(*(value for _, value in step.arguments))
+            return _after(self, frame, step.action, [value for _, value in step.arguments])
         except NotEnabled as reason:
             return reason
-        return self._freeze(self._names, frame.__dict__)
 
     def choices(
         self, act: tree.Action, state: State, only: Mapping[str, list[Any]] | None = None
@@ -564,6 +577,19 @@ class Protocol:
     def __repr__(self) -> str:
         removed = f", without={sorted(self.without)}" if self.without else ""
         return f"{self.ir.name}({self.scope}{removed})"
+
+
+def _after(protocol: Protocol, frame: object, action: str, arguments: Iterable[Any]) -> State:
+    overflow = run(protocol.ir, frame, action, arguments)
+    state = protocol._freeze(protocol._names, vars(frame))
+    return state if overflow is None else Overgrown(state, overflow)
+
+
+def within_scope(state: State) -> State:
+    """A state for a search. Raises HistoryOverflow if its history does not fit."""
+    if isinstance(state, Overgrown):
+        raise state.__overflow__
+    return state
 
 
 def refresh(protocol: Protocol | type[Protocol]) -> None:

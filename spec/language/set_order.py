@@ -1,7 +1,7 @@
 """Makes CPython visit the members of a set in the order of all other engines, where it matters.
 
-`any(c + 1 == t for c in self.seen)` ends at the first member that decides it, or whose sum leaves
-the scope. Python's own order is that of a hash table, and may differ between processes.
+`any(c - 1 == t for c in self.seen)` ends at the first member that decides it, or for which it is
+undefined. Python's own order is that of a hash table, and may differ between processes.
 """
 
 from __future__ import annotations

@@ -440,9 +440,13 @@ class BodyParser(ExpressionParser):
                 isinstance(item, ir.Read) and item.variable == variable
                 for item in ir.walk_all((*keys, *elements))
             ):
-                step = ir.Insert if operator == "|" else ir.Remove
                 return [
-                    step(variable=variable, keys=keys, element=e, place=place) for e in elements
+                    ir.Insert(
+                        variable=variable, keys=keys, element=e, is_further=i > 0, place=place
+                    )
+                    if operator == "|"
+                    else ir.Remove(variable=variable, keys=keys, element=e, place=place)
+                    for i, e in enumerate(elements)
                 ]
         current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
         value = ir.SetOperation(

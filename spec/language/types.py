@@ -6,6 +6,7 @@ A type is bounded once a scope gives each sort its size; nothing here knows a sc
 from __future__ import annotations
 
 import enum
+import functools
 import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -193,6 +194,7 @@ def closure(types: Iterable[Type]) -> list[Type]:
     return list(found)
 
 
+@functools.lru_cache(maxsize=1024)
 def sorts_of(type_: Type) -> frozenset[SortType]:
     """All sorts that values of a type mention."""
     return frozenset(t for t in closure([type_]) if isinstance(t, SortType))

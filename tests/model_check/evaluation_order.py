@@ -1,16 +1,13 @@
 """Every construct of the language that has two parts, with a part without a value and a part that
-leaves the scope, in both orders.
+exceeds the scope, in both orders.
 
-CPython ends at the first of the two: the spec is in error, or the action is not enabled. `CASES`
-names the constructs, `protocol` gives the text of a spec with one action for each case and each
-order.
+The spec is in error, unless CPython skips the first, or stores the second before it. `CASES` names
+the constructs, `protocol` gives the text of a spec with one action for each case and each order.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-
-from spec.language import ir
+from collections.abc import Iterable
 
 ORDERS = {
     "undefined_first": {
@@ -217,18 +214,6 @@ class Parts(Protocol):
         """Likewise."""
         self.low = Level(0)
 '''
-
-
-def stored_ascending(original: Callable[..., ir.Expr]) -> Callable[..., ir.Expr]:
-    """A fault that the parser once had: it stored `a > b` as `b < a`, so all engines but CPython
-    evaluated b first.
-    """
-
-    def comparison(*arguments: object) -> ir.Expr:
-        found = original(*arguments)
-        return found.ascending if isinstance(found, ir.Compare) else found
-
-    return comparison
 
 
 def protocol(names: Iterable[str], orders: Iterable[str] = tuple(ORDERS)) -> str:

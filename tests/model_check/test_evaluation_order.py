@@ -1,6 +1,4 @@
-"""All engines evaluate in Python's order: whichever comes first, an expression without a value or a
-step out of the scope, decides.
-"""
+"""All engines evaluate in Python's order, and no sum hides an expression without a value."""
 
 from __future__ import annotations
 
@@ -56,7 +54,7 @@ class Silent(Protocol):
 
     @action
     def compare(self) -> None:
-        """At x = 1 one side has no value, and the other leaves the scope."""
+        """At x = 1 one side has no value, and the other exceeds the scope."""
         require(self.x > 0)
         require(GUARD)
         self.y = self.x
@@ -76,22 +74,15 @@ COMMANDS = {
 
 
 @pytest.mark.parametrize("command", COMMANDS.values(), ids=COMMANDS)
-@pytest.mark.parametrize(
-    ("guard", "status"),
-    [("self.y - 1 > self.x + 1", 2), ("self.x + 1 > self.y - 1", 0)],
-    ids=["undefined first", "leaves first"],
-)
+@pytest.mark.parametrize("guard", ["self.y - 1 > self.x + 1", "self.x + 1 > self.y - 1"])
 def test_every_command_gives_the_same_verdict(
-    guard: str, status: int, command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    guard: str, command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "silent.py"
     path.write_text(SILENT.replace("GUARD", guard), encoding="utf-8")
-    assert run([*command, f"{path}:Silent"]) == status
-    printed = capsys.readouterr()
-    assert (
-        "step compare() is undefined: `require(self.y - 1 > self.x + 1)`: "
-        "Level 0 has no element before it" in printed.err
-    ) == (status == 2)
+    assert run([*command, f"{path}:Silent"]) == 2
+    said = f"step compare() is undefined: `require({guard})`: Level 0 has no element before it"
+    assert said in capsys.readouterr().err
 
 
 @pytest.mark.slow
@@ -99,7 +90,6 @@ def test_every_command_gives_the_same_verdict(
 def test_without_a_scope_neither_is_proved(
     guard: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Nothing leaves an unbounded scope, so the other side has no value in both."""
     path = tmp_path / "silent.py"
     path.write_text(SILENT.replace("GUARD", guard), encoding="utf-8")
     assert run(["prove", f"{path}:Silent"]) == 3

@@ -11,7 +11,8 @@ from model_check.explore.native.generating.codegen import Program
 from model_check.explore.native.generating.emitter import Writer
 from model_check.explore.native.generating.expressions import Translator
 from model_check.explore.reduction import messages
-from model_check.explore.reduction.abstract_run import Possibilities, values
+from model_check.explore.reduction.abstract_run import Possibilities, _exceeds, values
+from spec.language import NotEnabled, Protocol
 from spec.paxos import Paxos
 
 PAXOS = "check paxos --ballots 2 --workers 1"
@@ -88,18 +89,26 @@ def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
     caught(f"refine {path}:Forwards {path}:InOrder", 1, "`in_order` is false for a step")
 
 
-def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught):
+def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught, changed):
     monkeypatch.setattr(
-        "model_check.explore.native.generating.codegen.guard_follows_sum", lambda _: False
+        "model_check.explore.native.generating.codegen.guard_follows_store", lambda *_: False
     )
-    caught("check guard_after_sum.py", 1, "is a deadlock")
+    body = "require(self.tries + 1 <= 2)\n        self.tries += 1"
+    late = changed(
+        "guard_after_sum.py", {body: "self.tries += 1\n        require(self.tries <= 2)"}
+    )
+    caught(f"check {late}", 1, "is a deadlock")
 
 
-@pytest.mark.parametrize("engine", ["native", "interpreter"])
-def test_symmetry_that_does_not_hold(engine, monkeypatch, caught):
-    module = importlib.import_module("model_check.explore.plan")
-    monkeypatch.setattr(module, "depends_on_names", lambda *_: None)
-    caught(f"check edge_symmetry.py --symmetry --engine {engine}", 1, "symmetry is unsound")
+def test_symmetry_that_does_not_hold(monkeypatch, caught):
+    outcome = Protocol.outcome
+
+    def favours_a_node(self, state, step):
+        is_refused = str(step) == "overtake(n=n1)"
+        return NotEnabled() if is_refused else outcome(self, state, step)
+
+    monkeypatch.setattr(Protocol, "outcome", favours_a_node)
+    caught("check edge_symmetry.py --symmetry --engine interpreter", 1, "symmetry is unsound")
 
 
 @pytest.mark.parametrize("engine", ["native", "interpreter"])
@@ -107,7 +116,8 @@ def test_a_local_name_after_skipped_stores(engine, monkeypatch, caught, changed)
     let = Possibilities._let
 
     def stale(self, s, rest, world):
-        return let(self, s, rest, world) if self.value(s.value, world) else []
+        fits = any(not _exceeds(value) for value, _ in self.value(s.value, world))
+        return let(self, s, rest, world) if fits else []
 
     monkeypatch.setattr(Possibilities, "_let", stale)
     path = changed("eager_stale_cell.py")

@@ -11,6 +11,8 @@ pytestmark = pytest.mark.parametrize("engine", ["native", "interpreter"])
     [
         "self.tries += 1\n        require(self.tries <= 2)",
         "then = self.tries + 1\n        require(then <= 2)\n        self.tries = then",
+        "require(self.tries + 1 < len(Count))\n        self.tries += 1",
+        "require(self.tries + 2 <= 3)\n        self.tries += 1",
         "require(self.tries + 9 <= 2)\n        self.tries += 1",
     ],
 )
@@ -23,8 +25,7 @@ def test_a_guard_after_a_sum_is_a_deadlock(body, engine, ionian, changed):
     "edits",
     [
         {"<= 2": "<= 7"},
-        {"self.tries + 1 <= 2": "int(self.tries + 1) < len(Count)"},
-        {"retry(self)": "retry(self, c: Count)", "<= 2": "== c"},
+        {BODY: "self.tries += 1\n        require(self.tries <= 7)"},
     ],
 )
 def test_a_step_of_a_larger_scope_is_no_deadlock(edits, engine, ionian, changed):
@@ -52,7 +53,7 @@ def with_argument(guard):
         (with_map("not self.seen[self.tries + 1]"), 0),
         (with_argument("c > 0 and self.tries + c <= 2"), 1),
         (with_argument("c > 0 and self.tries + c <= 3"), 0),
-        (with_argument("self.tries + 100 == c"), 3),  # no step is possible at all
+        (with_argument("self.tries + 100 == c"), 1),
         ({"+ 1 <=": "+ 100 <="}, 1),
     ],
 )
@@ -60,22 +61,14 @@ def test_maps_arguments_and_long_strides_hide_no_deadlock(edits, status, engine,
     assert ionian(f"check {changed('guard_after_sum.py', edits)} --engine {engine}")[0] == status
 
 
-def test_a_violation_behind_a_sum_asks_for_a_larger_scope(engine, ionian, changed):
+def test_a_violation_behind_a_sum_is_found(engine, ionian, changed):
     guard = "any(self.term[p] + 1 == self.term[n] for p in Node)"
     path = changed("edge_symmetry.py", {guard: "self.term[n] + 1 > 1"})
     status, text = ionian(f"check {path} --engine {engine}")
-    assert (status, "fine fails after overtake" in text, "raise --terms" in text) == (3, True, True)
-    assert ionian(f"check {path} --engine {engine} --terms 3")[0] == 1
+    assert (status, "VIOLATED fine" in text) == (1, True)
 
 
 def test_a_run_without_a_verdict_is_shown(engine, ionian):
     status, text = ionian(f"check deaf_receiver.py --engine {engine}")
     assert status == 3
     assert text.index("transmit") < text.index("INCONCLUSIVE every_value_arrives fails in the run")
-
-
-def test_a_deadlock_behind_a_sum_asks_for_a_larger_scope(engine, ionian, changed):
-    path = changed("guard_after_sum.py", {"tries + 1 <= 2": "tries + 2 <= 3"})
-    status, text = ionian(f"check {path} --engine {engine}")
-    assert (status, "a deadlock follows after retry()" in text) == (3, True)
-    assert ionian(f"check {path} --counts 5")[0] == 1

@@ -12,7 +12,6 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 - `search.py`: runs the next two parts after a search of any engine.
 - `reductions.py`: tests what symmetry and `--eager` assume.
 - `walks.py`: the same comparison for the steps of random walks.
-- `lost_steps.py`: follows steps that leave the scope only while they calculate.
 
 After a disagreement, the verdict is never green. A short search by the interpreter, without
 reductions, looks for a violation to show. If it finds none, the result is an internal error.

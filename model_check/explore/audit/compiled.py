@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.edge import SET_ORDER, depends_on_names
 from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
 from model_check.explore.audit.reference import AuditError, Reference, weight
@@ -88,8 +87,6 @@ class CompiledAudit:
         return -1 if self.fairness is None else self.fairness.of(step)
 
     def _other_steps(self, state: State, names: set[str]) -> IonianError:
-        if place := depends_on_names(*map(self.protocol.ir.action, names)):
-            return place.error(SET_ORDER)
         actions = " or ".join(f"`{name}`" for name in sorted(names))
         return AuditError.at(state, f"compiled code takes {actions} otherwise than CPython")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from model_check.explore.audit.lost_steps import hidden_by_scope
 from model_check.explore.audit.reductions import audit_messages, audit_symmetry
 from model_check.explore.audit.reference import Reference
 from model_check.explore.audit.sample import Budget
@@ -11,7 +10,7 @@ from spec.language import Protocol
 
 
 def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None:
-    """Audit the reductions and the edge of the scope, on the sample that the engine has left."""
+    """Audit the reductions, on the sample that the engine has left."""
     steps = outcome.generated_states
     reference = Reference(protocol, options, Budget(steps, share=0.3))
     if options.symmetry:
@@ -21,6 +20,3 @@ def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None
         first = options.start or protocol.initial_states()
         reference.budget = Budget(steps, share=0.7)
         audit_messages(reference, [*first[:1], *outcome.sample, *first[1:]])
-    if outcome.left_scope and options.max_depth is None and not outcome.hidden:
-        reference.budget = Budget(steps, share=0.2)
-        outcome.hidden = hidden_by_scope(reference, outcome.sample)

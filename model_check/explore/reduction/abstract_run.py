@@ -18,6 +18,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias
 
 from spec.language import Protocol, ir
+from spec.language.edge.flow import given, kept
+from spec.language.edge.steps import explicit
 from spec.language.types import (
     BOOL,
     BoolType,
@@ -36,6 +38,10 @@ class _Unknown:
 
     def __repr__(self) -> str:
         return "UNKNOWN"
+
+
+class _Beyond(int):
+    """An element that the scope does not have. No cell and no message ever holds it."""
 
 
 UNKNOWN: Any = _Unknown()
@@ -137,9 +143,12 @@ class Possibilities:
         self.followed = {variable for variable, _ in self.cells}
         self.reads: dict[tuple[str, tuple[Free, ...]], None] = {}
         self.names: dict[str, Any] = {}
-        # Above 0 while CPython might not evaluate the present expression. An error in it must then
-        # not end the course.
-        self.unsure = 0
+        self.leaving: set[int] = set()
+        """The `id` of each sum that the present statement stores for good."""
+        self.lasting: set[str] = set()
+        """The variables with which the action leaves the scope if they do not fit."""
+        self.transient: set[str] = set()
+        """The variables that may hold more within the action than a cell can."""
         self.mattering: dict[int, bool] = {}
 
     def run(self, action: ir.Action, chosen: Mapping[tuple[Any, ...], Any]) -> list[World]:
@@ -148,6 +157,9 @@ class Possibilities:
         `chosen` fixes some of its parameters and cells.
         """
         self.names = {b.name: self._parameter(b) for b in action.parameters}
+        flow = explicit(self.protocol.ir, action).flow
+        self.transient = set(flow.transient)
+        self.lasting = flow.stored.keys() - flow.transient.keys() - flow.history
         return self._all(action.body, [World(chosen)])
 
     def _parameter(self, binder: ir.Binder) -> Any:
@@ -197,13 +209,13 @@ class Possibilities:
     def _known(self, outcomes: Outcomes) -> Outcomes:
         """Choose the free values. A value with an unknown part is unknown as a whole."""
         found: Outcomes = []
-        for given, before in outcomes:
+        for value, before in outcomes:
             found += (
                 [(UNKNOWN, before)]
-                if _unknown(given)
+                if _unknown(value)
                 else [
                     (UNKNOWN if _unknown(v) else v, after)
-                    for v, after in self._force(given, before)
+                    for v, after in self._force(value, before)
                 ]
             )
         return found
@@ -234,7 +246,7 @@ class Possibilities:
         type_ = self.variables[e.variable].value_type
         if self.reading:
             self._note(e.variable, e.keys, world)
-        if e.variable not in self.followed:
+        if e.variable not in self.followed or e.variable in self.transient:
             return [(UNKNOWN, world)]
         found: Outcomes = []
         for keys, after in self._forced(e.keys, world):
@@ -344,11 +356,12 @@ class Possibilities:
                 found.append((v, after))
             elif 0 <= v + e.by < number_of_elements(e.type, self.protocol.context.sizes):
                 found.append((v + e.by, after))
-            elif e.by < 0 or self.unsure:
+            elif v + e.by < 0:
                 # There is no element before the first. The step is an error, which must stay among
                 # the results.
                 found.append((UNKNOWN, replace(after, more=True)))
-            # Beyond the last element, the step leaves the scope.
+            elif id(e) not in self.leaving:
+                found.append((_Beyond(v + e.by), after))
         return found
 
     def _Shift(self, e: ir.Shift | ir.ExtremumOver | ir.Part, world: World) -> Outcomes:
@@ -367,13 +380,11 @@ class Possibilities:
         for operand in e.operands:
             following: Outcomes = []
             for so_far, before in courses:
-                self.unsure += so_far is UNKNOWN
                 for v, after in self._one(operand, before):
                     if v is decides:
                         found.append((v, after))
                     else:
                         following.append((UNKNOWN if UNKNOWN in (v, so_far) else v, after))
-                self.unsure -= so_far is UNKNOWN
             courses = following
         return found + courses
 
@@ -464,7 +475,10 @@ class Possibilities:
             case ir.Perform():
                 return self._perform(s, world)
             case ir.Store() | ir.Insert() | ir.Remove():
-                return self._change(s, world)
+                if s.variable in self.lasting and not isinstance(s, ir.Remove):
+                    self.leaving = set(map(id, kept(given(s))))
+                found, self.leaving = self._change(s, world), set()
+                return found
             case _:
                 raise AssertionError(s)
 
@@ -552,7 +566,7 @@ class Possibilities:
                 now={**after.now, cell: new},
                 more=after.more or (v is UNKNOWN and self.watched),
             )
-            for v, after in courses
+            for v, after in self._stored(s, courses)
             for new in (values(self.protocol, type_) if v is UNKNOWN and not self.watched else [v])
         ]
 
@@ -561,13 +575,25 @@ class Possibilities:
             replace(after, more=True)
             if v is UNKNOWN or _unknown(v)
             else replace(after, sent=after.sent | {(s.variable, v[0])})
-            for v, after in self._forced((s.element,), world)
+            for v, after in self._stored(s, self._forced((s.element,), world))
         ]
+
+    def _stored(self, s: ir.Store | ir.Insert | ir.Remove, courses: Outcomes) -> Outcomes:
+        """The courses that may stay within the scope."""
+        if s.variable in self.lasting:
+            return [(v, after) for v, after in courses if not _exceeds(v)]
+        return [(UNKNOWN if _exceeds(v) else v, after) for v, after in courses]
 
 
 def _unknown(value: Any) -> bool:
     """Whether a value has an unknown part."""
     return any(map(_unknown, value)) if isinstance(value, tuple) else value is UNKNOWN
+
+
+def _exceeds(value: Any) -> bool:
+    """Whether a value has a part beyond the scope."""
+    is_composed = isinstance(value, tuple | frozenset)
+    return any(map(_exceeds, value)) if is_composed else isinstance(value, _Beyond)
 
 
 def _distinct(worlds: list[World]) -> list[World]:

@@ -87,18 +87,18 @@ def may_lack_value(*nodes: object) -> bool:
 
 
 def may_leave_scope(*nodes: object) -> bool:
-    """Whether evaluation may leave the scope anywhere in some nodes, helpers included."""
+    """Whether some nodes make a value that may exceed its sort. Only then can a step leave."""
     return bool(leaving_scope(*nodes))
 
 
 def leaving_scope(*nodes: object) -> list[Expr]:
-    """The expressions in some nodes whose evaluation may leave the scope, helpers included."""
-    return [
-        item
-        for item in walk_all(nodes)
-        if isinstance(item, (e.Append, e.Concat))
-        or (isinstance(item, (e.Neighbour, e.Shift)) and may_pass_end(item, "+"))
-    ]
+    """The sums and longer sequences in some nodes, helpers included."""
+    return [item for item in walk_all(nodes) if isinstance(item, Expr) and is_sum(item)]
+
+
+def is_sum(item: object) -> bool:
+    """Whether a node may exceed its sort although its parts do not."""
+    return isinstance(item, (e.Append, e.Concat)) or may_pass_end(item, "+")
 
 
 def may_pass_end(item: object, operator: str) -> bool:

@@ -34,6 +34,18 @@ class Require(Statement):
     rule: str = ""
 
 
+class Within(Statement):
+    """The step leaves the scope unless a condition holds. Only `spec/language/edge` makes this.
+
+    `values` are those of the store that follows; CPython evaluates them even if they do not fit.
+    With `of_history`, the step goes on instead, and is undefined if it comes to its end.
+    """
+
+    values: tuple[Expr, ...]
+    condition: Expr
+    of_history: bool
+
+
 class Let(Statement):
     """A local name for a value."""
 
@@ -55,6 +67,8 @@ class Insert(Statement):
     variable: str
     keys: tuple[Expr, ...]
     element: Expr
+    is_further: bool = field(default=False, compare=False, repr=False)
+    """Whether CPython evaluates this element before it adds the previous one: `|= {a, b}`."""
 
 
 class Remove(Statement):

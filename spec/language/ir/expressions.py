@@ -262,9 +262,7 @@ class First(Expr):
 
 
 class Neighbour(Expr):
-    """The next (`by` 1; may leave the scope) or previous (`by` -1; undefined at 0) element of an
-    ordered sort.
-    """
+    """The next (`by` 1) or previous (`by` -1; undefined at 0) element of an ordered sort."""
 
     of: Expr
     by: int
@@ -273,7 +271,7 @@ class Neighbour(Expr):
 class Shift(Expr):
     """`of + by` or `of - by`: the element of an ordered sort that is a plain number away.
 
-    Undefined below 0. Beyond the last element, it leaves the scope.
+    Undefined below 0.
     """
 
     of: Expr
@@ -357,7 +355,7 @@ class At(Expr):
 
 
 class Append(Expr):
-    """A sequence with one more entry; may leave the scope."""
+    """A sequence with one more entry."""
 
     sequence: Expr
     entry: Expr
@@ -397,10 +395,19 @@ class Part(Expr):
 
 
 class Concat(Expr):
-    """`left + right` of two sequences; may leave the scope."""
+    """`left + right` of two sequences."""
 
     left: Expr
     right: Expr
+
+
+class Fits(Expr):
+    """Whether the scope has an element, or the length of a sequence, before any capping.
+
+    Only `spec/language/edge` makes this node.
+    """
+
+    of: Expr
 
 
 class IsQuorum(Expr):
@@ -454,3 +461,5 @@ class Helper:
     body: Expr
     doc: str
     place: Place = field(compare=False)
+    has_entry: Expr | None = field(default=None, compare=False, repr=False)
+    """Of a fixed table: whether it lists the keys. It lists all that the scope has."""

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Generic, TypeVar
 
 from spec.language.context import active
-from spec.language.errors import EmptyChannel, LeavesScope
+from spec.language.errors import EmptyChannel
 from spec.language.values.sorts import Ordered, Position, Sort, Undefined, elements
 
 T = TypeVar("T")
@@ -22,6 +22,17 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 _MOST_LISTED = 1 << 16
+
+
+class NoEntry(Undefined, KeyError):
+    """A map is used with a key that lies beyond the scope."""
+
+    def __init__(self, owner: object, key: object, is_stored: bool = False) -> None:
+        super().__init__(key)
+        self.map, self.key, self.is_stored = owner, key, is_stored
+
+    def __str__(self) -> str:
+        return f"the map has no entry for {_key(self.key)}, which lies beyond the scope"
 
 
 class Changeable:
@@ -102,11 +113,16 @@ class Map(Queues, Generic[K, V]):
         self._frozen = True
 
     def __getitem__(self, key: K) -> V:
-        return self._data[key]
+        try:
+            return self._data[key]
+        except KeyError:
+            raise NoEntry(self, key) from None
 
     def __setitem__(self, key: K, value: V) -> None:
         if self._frozen:
             raise TypeError("a state is immutable: take a step to get another one")
+        if key not in self._data and type(self) is Map:
+            raise NoEntry(self, key, is_stored=True)
         self._data[key] = value
 
     def items(self) -> list[tuple[K, V]]:
@@ -269,11 +285,9 @@ class Seq(_Positioned[I, T]):
         return cls(index, 0, ())
 
     def append(self, entry: T) -> Seq[I, T]:
-        """The sequence with one more entry; leaves the scope where it would grow too long."""
+        """The sequence with one more entry."""
         if len(self.entries) >= active().sizes[self.index]:
-            raise LeavesScope(
-                f"a sequence of {len(self.entries)} entries is as long as the scope allows"
-            )
+            active().exceeded = True
         return Seq(self.index, 0, (*self.entries, entry))
 
     @property
@@ -300,11 +314,8 @@ class Seq(_Positioned[I, T]):
         return Seq(self.index, 0, tuple(self.entries[int(first) - 1 : int(last)]))
 
     def __add__(self, other: Seq[I, T]) -> Seq[I, T]:
-        length, most = len(self) + len(other), active().sizes[self.index]
-        if length > most:
-            raise LeavesScope(
-                f"a sequence of {length} entries is longer than the scope allows: {most}"
-            )
+        if len(self) + len(other) > active().sizes[self.index]:
+            active().exceeded = True
         return Seq(self.index, 0, (*self.entries, *other.entries))
 
     def window(self, after: I, last: I) -> Window[I, T]:

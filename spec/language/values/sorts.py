@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, ClassVar, Never, Self, TypeVar
+from typing import Any, ClassVar, Self, TypeVar
 
 from spec.language.context import active
-from spec.language.errors import LeavesScope
 
 S = TypeVar("S")
 
@@ -66,9 +65,8 @@ class Ordered(int, metaclass=_SortMeta):
     """An ordered sort of N elements 0..N-1; with `zero=True`, N elements 1..N and a zero below
     them.
 
-    `x + n` is the element n further on; an action that would step beyond the last one leaves the
-    scope. `x - n` is the element n before it. A plain number on the left gives a plain number:
-    `int(x) + 1` has no bound.
+    `x + n` is the element n further on, even beyond the last one; only a step that stores such an
+    element leaves the scope. `x - n` is the element n before it.
     """
 
     beyond: ClassVar[int] = 0
@@ -97,15 +95,12 @@ class Ordered(int, metaclass=_SortMeta):
             else self._outside(number, f"- {other}")
         )
 
-    def _outside(self, number: int, moved: str) -> Never:
-        """Raise the reason why there is no element with a number, which is so far from this one."""
-        name, last = type(self).__name__, self.greatest()
-        if number > last:
-            raise LeavesScope(
-                f"{name} {int(self)} is the last of its scope"
-                if self == last
-                else f"{name} {int(self)} {moved} lies beyond {last}, the last"
-            )
+    def _outside(self, number: int, moved: str) -> Self:
+        """The element with a number that the scope lacks. Raises Undefined below 0."""
+        if number >= 0:
+            active().exceeded = True
+            return type(self)(number)
+        name = type(self).__name__
         raise Undefined(
             f"{name} 0 has no element before it"
             if self == 0

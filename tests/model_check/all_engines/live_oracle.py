@@ -5,6 +5,7 @@ The generator says which names are actions and properties. Python says what they
 
 from __future__ import annotations
 
+import inspect
 import itertools
 from dataclasses import dataclass, field, replace
 
@@ -12,10 +13,18 @@ import networkx
 
 from spec.language import Map, NotEnabled, Seq, quorums, subsets
 from spec.language.context import activate, active
+from spec.language.edge.running import misfit
 from spec.language.errors import LeavesScope
 from spec.language.values import ChannelSlot, Undefined, sort_key
 
-UNDEFINED = (Undefined, AttributeError, TypeError, ValueError)
+UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
+
+
+class NoAnswer(Exception):
+    """History outgrows the scope, or an error comes while a step leaves it.
+
+    `relations.py` and `random_sums.py` test such specs.
+    """
 
 
 @dataclass(frozen=True)
@@ -50,6 +59,8 @@ class Oracle:
         faults = [f"{fault}_net" for fault in ("lose", "duplicate", "reorder")]
         self.actions = [name for name in (*actions, *faults) if hasattr(cls, name)]
         self._domains = {}
+        declared = (inspect.get_annotations(owner).items() for owner in cls.__mro__)
+        self.history = {name for each in declared for name, text in each if "History[" in str(text)}
 
     def frame(self, state):
         frame = object.__new__(self.cls)
@@ -85,12 +96,20 @@ class Oracle:
                 self.work += 1
                 try:
                     getattr(frame, name)(*arguments)
-                except LeavesScope:
-                    yield name, LeavesScope
                 except NotEnabled:
                     continue
-                else:
-                    yield name, tuple(sorted(vars(frame).items()))
+                except UNDEFINED as error:
+                    if isinstance(error, LookupError) or self.beyond(frame):
+                        raise NoAnswer from error
+                    raise
+                if (beyond := self.beyond(frame)) and beyond <= self.history:
+                    raise NoAnswer
+                yield name, LeavesScope if beyond else tuple(sorted(vars(frame).items()))
+
+    @staticmethod
+    def beyond(frame):
+        """The variables that do not fit the scope."""
+        return {name for name, value in vars(frame).items() if misfit(value)}
 
     def initial(self):
         declared = [vars(owner).get("__annotations__", {}).get("net") for owner in self.cls.__mro__]

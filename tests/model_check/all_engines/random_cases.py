@@ -13,7 +13,7 @@ from pathlib import Path
 
 from awkward_names import rename
 from class_styles import PASSED, Styles
-from live_oracle import UNDEFINED, Edge, Graph, Oracle
+from live_oracle import UNDEFINED, Edge, Graph, NoAnswer, Oracle
 from needles import Needle
 from spec_families import family_of, text_of
 
@@ -217,6 +217,8 @@ def make_case(seed: int, folder: Path) -> Case:
     for attempt in range(100):
         try:
             return Draft(seed, attempt, folder).finish()
+        except NoAnswer:
+            continue
         except (SpecError, *UNDEFINED):
             try:
                 Draft(seed, attempt, folder, dressed=False)

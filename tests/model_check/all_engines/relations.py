@@ -18,7 +18,7 @@ sys.path.extend(
     str(Path(__file__).parent / folder)
     for folder in (".", "..", "../explore/native", "../prove", "../..", "../../..")
 )
-from rewritings import REWRITINGS, protocols_in
+from rewritings import ADDITIONS, REWRITINGS, protocols_in
 from spec_families import FAMILIES
 from spec_files import load
 
@@ -88,6 +88,8 @@ class Comparison:
 
     @property
     def differs(self) -> bool:
+        if self.rewriting in ADDITIONS:
+            return self.rewritten[0] != self.plain[0]
         return self.rewritten not in (self.plain, _RESERVED)
 
 
@@ -166,9 +168,9 @@ def _answer(command, spec, depth, names) -> tuple:
     )
 
 
-def compare(seed: int, folder: Path, command: str = "") -> Comparison:
+def compare(seed: int, folder: Path, command: str = "", ways=REWRITINGS) -> Comparison:
     """The comparison of a seed. It draws a command, unless one is given."""
-    chance, rewriting = random.Random(seed), list(REWRITINGS)[seed % len(REWRITINGS)]
+    chance, rewriting = random.Random(seed), list(ways)[seed % len(ways)]
     while True:
         try:
             draft = _draft(chance, folder)
@@ -191,12 +193,13 @@ def compare(seed: int, folder: Path, command: str = "") -> Comparison:
         name for name in actions if has_liveness and "_net" not in name
     )
     tree = ast.parse(draft.text)
-    names = REWRITINGS[rewriting](tree, chance)
+    names = ways[rewriting](tree, chance)
     # A proof covers both settings of a switch, unless a variant drops it.
     is_dropped = rewriting == "switch" and command == "prove"
     more = "class P(P, variant=True):\n    dropped_switches = ('extra',)\n" * is_dropped
     other = _loaded(tree, names, folder, [*(names.get(name, name) for name in fair), "use"], more)
-    answers = _answer(command, plain, draft.depth, {}), _answer(command, other, draft.depth, names)
+    depth = draft.depth or (1000 if rewriting == "idle bound" else None)
+    answers = _answer(command, plain, draft.depth, {}), _answer(command, other, depth, names)
     return Comparison(seed, rewriting, command, *answers)
 
 
@@ -205,7 +208,7 @@ def main(first: int, end: int) -> int:
     counts = Counter()
     for seed in range(first, end):
         with tempfile.TemporaryDirectory() as folder:
-            found = compare(seed, Path(folder))
+            found = compare(seed, Path(folder), ways=REWRITINGS | ADDITIONS)
         counts.update(
             [
                 found.command,

@@ -84,4 +84,62 @@ def with_a_switch(tree, chance):
     return {}
 
 
+def _actions(cls):
+    return [m for m in _methods(cls) if list(map(ast.unparse, m.decorator_list)) == ["action"]]
+
+
+def _add_sort(tree):
+    """The scope gives this sort one element, so each sum exceeds it."""
+    tree.body.insert(tree.body.index(protocols_in(tree)[0]), *_lines("class Extra(Ordered): pass"))
+
+
+def with_history(tree, chance):
+    """Add a counter that does not fit after any step, and perhaps not even at the start."""
+    _add_sort(tree)
+    *bases, cls = protocols_in(tree)
+    if not any(method.name == "init" for method in _methods(cls)):
+        given = next(method.args for method in _methods(bases[0]) if method.name == "init")
+        names = ", ".join(argument.arg for argument in given.args[1:])
+        cls.body += _lines(f"def init({ast.unparse(given)}): super().init({names})")
+    cls.body += _lines("extra: History[Extra]")
+    init = next(method for method in _methods(cls) if method.name == "init")
+    init.body += _lines(f"self.extra = Extra(0){chance.choice(['', '', ' + 1'])}")
+    for method in _actions(cls):
+        method.body += _lines("self.extra += 1")
+    return {}
+
+
+def with_a_witness(tree, chance):
+    """Add such a counter, and a witness that keeps a search from ignoring it."""
+    with_history(tree, chance)
+    seen = "@witness\ndef extra_seen(self) -> bool: return self.extra + 1 > self.extra"
+    protocols_in(tree)[-1].body += _lines(seen)
+    return {}
+
+
+def with_locals(tree, chance):
+    """Name each sum before it is stored, and one more that nothing uses."""
+    _add_sort(tree)
+    for method in _actions(protocols_in(tree)[-1]):
+        for number, line in enumerate(list(method.body)):
+            match line:
+                case ast.Assign(
+                    value=ast.BinOp(op=ast.Add()) | ast.Call(ast.Attribute(_, "append"))
+                ):
+                    if "Seq.empty" not in (value := ast.unparse(line.value)):
+                        method.body.insert(
+                            method.body.index(line), *_lines(f"sum{number} = {value}")
+                        )
+                        line.value = ast.Name(f"sum{number}")
+        method.body += _lines("unused_sum = Extra(0) + 1")
+    return {}
+
+
+ADDITIONS = {
+    "history": with_history,
+    "witness": with_a_witness,
+    "locals": with_locals,
+    "idle bound": lambda tree, chance: {},  # the command gets it
+}
+"""These may change the number of states and the caveats."""
 REWRITINGS = {"mixins": in_mixins, "switch": with_a_switch, "names": renamed}

@@ -8,12 +8,14 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
 import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 import compare_engines
+import random_sums
 from class_styles import STYLES
 from engine_runs import ENGINES
 from random_cases import Draft
@@ -39,10 +41,20 @@ def test_all_engines_agree_with_cpython(tmp_path):
     assert answered == {"oracle", *ENGINES}
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("count", [8, pytest.param(1000, marks=pytest.mark.long)])
+def test_all_engines_agree_on_values_beyond_their_sorts(count, tmp_path):
+    met = Counter()
+    for seed in range(count):
+        random_sums.compare(seed, tmp_path, met)
+    assert {"State", "LeavesScope", "native", "prover"} <= set(met)
+
+
 def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     """A new kind of node fails here until random specs have it."""
     nodes = {kind for base in (ir.Expr, ir.Statement, ir.Domain) for kind in base.__subclasses__()}
     missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
+    missing -= {ir.Fits, ir.Within}  # engines get these from `spec/language/edge`
     assert len(missing) > 50
     missing |= {*STYLES, *KINDS} - {"lane"}  # no engine reads a lane
     for seed in (*range(IDIOMS_FROM, IDIOMS_FROM + 5), *range(500)):

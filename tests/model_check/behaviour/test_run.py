@@ -182,7 +182,7 @@ def test_steps_beyond_the_scope():
     assert run.take("timeout", N1)
     assert not run.take("timeout", N1)
     refusal = run.refusal("timeout", N1)
-    assert refusal.conjunct == "self.current_term[n] + 1 within the scope"
+    assert refusal.conjunct == "self.current_term[n] = self.current_term[n] + 1 within the scope"
     assert ("scope", "Scope(index=1, node=2, term=1, value=1)") in refusal.values
     assert not run.take("timeout", N3)
     assert run.refusal("timeout", N3).conjunct == "n in Node"

@@ -26,6 +26,7 @@ from model_check.bounded.circuit import FALSE, TRUE, Answer, Solver
 from model_check.bounded.steps import Encoder
 from model_check.bounded.values import MASK_LIMIT
 from spec.language import Protocol, SpecError, State, Step, ir
+from spec.language.protocol import within_scope
 
 UNDEFINED = "undefined"
 MOST_MEMBERS = 4
@@ -38,7 +39,8 @@ def of_interpreter(protocol: Protocol, state: State, step: Step) -> State | str 
     """The state after a step, None where it is not enabled, or that it is undefined."""
     try:
         with guarded(protocol, "step", state):
-            return protocol.attempt(state, step)
+            after = protocol.attempt(state, step)
+        return after and within_scope(after)
     except SpecError:
         return UNDEFINED
 

@@ -16,8 +16,6 @@ from model_check.bounded.expressions import Evaluator
 from model_check.bounded.steps import Encoder, Executor
 from model_check.bounded.values import Entries, Optional, Slots, Truth, Value
 from spec.language import ir
-from spec.language.comparisons import Comparisons
-from tests.model_check.evaluation_order import stored_ascending
 
 
 def _stays(self: Evaluator, e: ir.Neighbour) -> Value:
@@ -134,11 +132,9 @@ def _sums(original: Callable[..., Value]) -> Callable[..., Value]:
     return calculated
 
 
-ORDER = "a > b is stored as b < a"
-
 _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "x + 1 is x": (Evaluator, "_Neighbour", _stays),
-    "nothing leaves the scope": (Evaluator, "leave_if", _nothing),
+    "nothing leaves the scope": (Executor, "_Within", _nothing),
     "everything is defined": (Evaluator, "undefined_if", _nothing),
     "append forgets": (Evaluator, "_Append", _forgets),
     "windows are dropped": (Evaluator, "_joined", _keeps_its_own),
@@ -156,11 +152,10 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "less is unequal": (Algebra, "less", _strict),
     "a difference is a sum": (Evaluator, "_Arithmetic", _sums(Evaluator._Arithmetic)),
     "the tail is the whole": (Evaluator, "_Part", lambda self, e: self.value(e.sequence)),
-    ORDER: (Comparisons, "_comparison", stored_ascending(Comparisons._comparison)),
 }
 
 NAMES = tuple(_MUTANTS)
-LOOSE = ("everything is defined", "and, or are eager", ORDER)
+LOOSE = ("everything is defined", "and, or are eager")
 """Those that show only where an expression may be undefined."""
 COUNTING = ("a difference is a sum", "the tail is the whole")
 """Those that show only in protocols that count."""

@@ -157,16 +157,15 @@ class Counter(Protocol):
 '''
 
 
-def test_what_comes_after_the_end_of_the_scope_is_not_evaluated(
+def test_what_comes_after_a_sum_beyond_the_scope_is_evaluated(
     load_spec: Callable[[str], ModuleType],
 ) -> None:
-    """Neither in a guard nor in what follows it."""
     counter = load_spec(LEAVES_FIRST).Counter
-    for rounds, undefined in ((1, 0), (2, 4)):
+    for rounds in (1, 2):
         protocol = counter(Scope(node=2, round=rounds))
         (state,) = protocol.initial_states()
         assert agree_folded(protocol, state) == 4
-        assert agree_solved(protocol, state, random.Random(1)) == undefined
+        assert agree_solved(protocol, state, random.Random(1)) == 4
 
 
 TWINS = '''"""A member that is added twice."""
@@ -229,15 +228,8 @@ def is_caught(name: str, folder: Path, count: int = 400) -> bool:
     return False
 
 
-def test_a_wrong_order_of_evaluation_is_caught(tmp_path: Path) -> None:
-    """The parser once stored `a > b` as `b < a`, and `bmc` said HOLDS for specs in error. The
-    default number of random protocols shows it.
-    """
-    assert is_caught(mutants.ORDER, tmp_path, FOLDED)
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [n for n in mutants.NAMES if n != mutants.ORDER])
+@pytest.mark.parametrize("name", mutants.NAMES)
 def test_a_broken_encoding_is_caught(name: str, tmp_path: Path) -> None:
     assert is_caught(name, tmp_path)
 

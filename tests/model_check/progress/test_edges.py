@@ -76,7 +76,7 @@ class Proof(Protocol):
     "change", [("", ""), ("History[Client]", "Client"), ("(Lock)", "(Lock, variant=True)")]
 )
 def test_an_added_sum_cannot_hide_a_starving_client(change, load_spec):
-    with pytest.raises(SpecError, match="at the last Client, this would hide a step"):
+    with pytest.raises(SpecError, match="`seen` (does not fit|could hide a step)"):
         proof_of(load_spec(LOCK.replace(*change)).Proof)
 
 

@@ -18,9 +18,11 @@ from model_check.prove.sorts import is_interned
 from model_check.prove.steps import Path
 from spec.language import Protocol, State, ir
 from spec.language.context import activate
-from spec.language.errors import LeavesScope, NotEnabled
+from spec.language.edge.running import run
+from spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
 from spec.language.types import SetType
 from spec.language.values import Undefined
+from spec.language.values.containers import NoEntry
 
 Arguments = tuple[Any, ...]
 
@@ -32,7 +34,10 @@ def attempt(
     activate(protocol.context)
     frame = protocol.frame(state, frozenset(v.name for v in protocol.ir.variables if v.keys))
     try:
-        getattr(frame, action.name)(*arguments)
+        if run(protocol.ir, frame, action.name, arguments):
+            return LeavesScope  # only its history does
+    except (NoEntry, HistoryOverflow):
+        return Undefined
     except (LeavesScope, Undefined, NotEnabled) as reason:
         return type(reason)
     except ValueError:  # `min` or `max` of nothing

@@ -267,7 +267,7 @@ def test_the_verdict_names_temporal_properties(load, prove):
     }
     for printer, found in results.items():
         more = ", or add --progress" if printer is print_proof else ""
-        assert shown(printer, found).endswith(f"; not checked: never (use `ionian check`{more})")
+        assert f"; not checked: never (use `ionian check`{more})" in shown(printer, found)
         assert found.to_json()["not_checked"] == ["never"]
 
 

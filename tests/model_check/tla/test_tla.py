@@ -485,9 +485,9 @@ def test_an_action_property_may_begin_with_a_member(load_spec):
     assert "p == [][(flag \\in {flag'})]_vars" in export(load_spec(text).P())[0]
 
 
-def test_a_removed_rule_still_leaves_the_scope(load_spec):
+def test_a_sum_in_a_guard_adds_no_guard(load_spec):
     text = WORDS.replace("Node(Sort)", "Node(Ordered)") + "        require(n + 1 > 1, rule='r')\n"
-    assert "/\\ n < MaxNode\n" in export(load_spec(text).P(without=("r",)))[0]
+    assert "< MaxNode" not in export(load_spec(text).P())[0]
 
 
 def test_sums_and_extremes_are_defined_in_the_module():

@@ -29,7 +29,7 @@ from spec_files import load
 from model_check.explore import interpreter
 from model_check.explore.check import check
 from model_check.explore.contract import Options, Outcome
-from model_check.tla import bounds, export
+from model_check.tla import export, expressions
 from model_check.tla.layout import atom
 from spec.language import IonianError, Protocol, Scope, SpecError
 from tests.model_check.tlc import JAR, judge
@@ -150,7 +150,7 @@ def test_tlc_agrees_without_unread_history(tmp_path: Path) -> None:
 
 
 class Seeking(Generator):
-    """Each guard goes through sorts, and leaves the scope at some of their elements."""
+    """Each guard goes through sorts, and exceeds the scope at some of their elements."""
 
     def guard(self) -> list[str]:
         with self.within() as scene:
@@ -170,15 +170,8 @@ class Seeking(Generator):
 
 
 @pytest.mark.long
-def test_all_agree_on_quantifiers_that_leave_the_scope(tmp_path: Path) -> None:
-    for protocol, expected in islice(
-        (
-            found
-            for found in protocols(False, tmp_path, Seeking)
-            if "FirstOf" in export(found[0])[0]
-        ),
-        25,
-    ):
+def test_all_agree_on_quantifiers_with_sums(tmp_path: Path) -> None:
+    for protocol, expected in islice(protocols(False, tmp_path, Seeking), 25):
         agree(protocol, expected)
         assert check(protocol).distinct_states == expected.distinct_states
 
@@ -187,7 +180,7 @@ def test_a_wrong_end_of_the_scope_is_noticed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """If the last step within the scope is not enabled, TLC finds fewer states."""
-    monkeypatch.setattr(bounds, "greatest", lambda type_: atom("1"))
+    monkeypatch.setattr(expressions, "greatest", lambda type_: atom("1"))
     with pytest.raises(AssertionError):
         agree_on_some(False, tmp_path)
 

@@ -50,10 +50,10 @@ def agree_on(run: Run, step: Step) -> State | str | None:
         with pytest.raises(SpecError, match=re.escape(expected)):
             run.take(step.action, *arguments)
     else:
-        by_cpython = []
-        with mock.patch.object(run, "_take_whole", lambda *call: by_cpython.append(call)):
+        has_exceeded = protocol.context.exceeded
+        with mock.patch.object(run, "_take_whole", wraps=run._take_whole) as by_cpython:
             found = run.take(step.action, *arguments)
-        assert not by_cpython, f"{step} has no value over what the run holds"
+        assert has_exceeded or not by_cpython.called, f"{step} has no value over what the run holds"
         assert found is (expected is not None), f"{step}: enabled {found}, for CPython {not found}"
     if isinstance(expected, State):
         assert run.state == expected, f"{step}: what differs from CPython's state\n" + "\n".join(

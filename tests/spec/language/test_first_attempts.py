@@ -264,13 +264,13 @@ ACCEPTED = {
 REFUSED = {
     "modulo": (
         Attempt("self.x = (self.x + 1) % 3"),
-        "write Num(0) + (int(self.x) + 1) % 3",
-        {"act": "self.x = Num(0) + (int(self.x) + 1) % 3"},
+        "write Num(0) + (self.x + 1) % 3",
+        {"act": "self.x = Num(0) + (self.x + 1) % 3"},
     ),
     "ring": (
         Attempt("self.x = (self.x + 1) % len(Num)"),
-        "write next_in_ring(self.x)",
-        {"act": "self.x = next_in_ring(self.x)"},
+        "write Num(0) + (self.x + 1) % len(Num)",
+        {"act": "self.x = Num(0) + (self.x + 1) % len(Num)"},
     ),
     "tail_slice": (
         Attempt(NOT_EMPTY + "self.q = self.q[1:]"),
@@ -340,20 +340,10 @@ REFUSED = {
         "write self.v = V(n=..., x=...)",
         {"act": "require(self.v is not None)\nself.v = V(n=self.v.n, x=self.x)"},
     ),
-    "plus_in_property": (
-        Attempt(invariant="self.x + 1 > self.x"),
-        "write int(self.x) + 1",
-        {"invariant": "int(self.x) + 1 > self.x"},
-    ),
     "enabled_as_method": (
         Attempt(invariant="self.a.enabled()"),
         "write enabled(self.a)",
         {"invariant": "enabled(self.a)"},
-    ),
-    "enabled_after_a_sum": (
-        Attempt("require(self.x + 1 < 3)\nself.x += 1", "enabled(self.a) or self.x > 1"),
-        "write `int(x) + 1` in place of `x + 1`",
-        {"act": "require(int(self.x) + 1 < 3)\nself.x += 1"},
     ),
     "stored_fixed_set": (
         Attempt("self.v = NEXT[self.x]", above=SUCCESSORS, **NUMBERS),

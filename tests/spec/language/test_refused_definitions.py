@@ -238,14 +238,6 @@ MEMBERS = [
         "the invariant `good` returns Node; a property is true or false: write `-> bool`",
     ),
     (
-        "def up(self, x: Term) -> Term:\n    return x + 1\n\n@invariant\ndef good(self) -> bool:\n    return all(«self.up(self.term[n]) == 0 for n in Node)",
-        "a property cannot call `up`, which may exceed the scope; let it return a plain number, as in `-> int` and int(x) + 1",
-    ),
-    (
-        "@invariant\ndef good(self) -> bool:\n    return «self.log.last + 1 == 1",
-        "a property cannot use `self.log.last + 1`, which may exceed the scope; write int(self.log.last) + 1, a plain number without a bound",
-    ),
-    (
         "@action_property\n«def good(self) -> bool:\n    return True",
         "the action property `good` has the parameters (self); it takes self and `after`, the state after the step",
     ),

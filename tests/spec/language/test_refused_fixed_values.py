@@ -78,11 +78,6 @@ FIXED = [
         "`S` holds a member twice; remove one, or write a set",
     ),
     (
-        "(Term(1), Term(0))",
-        "require(any(t + 1 == self.term[n] for t in «S))",
-        "the result depends on the order of `S`, because a sum in it may leave the scope; go through the sort, with `if t in S`",
-    ),
-    (
         "[Term(1), Term(0)]",
         "require(first(t for t in «S) == 0)",
         "the result depends on the order of `S`, because `first` takes a list as it is; go through the sort, with `if t in S`",
@@ -163,10 +158,6 @@ STATEMENTS = [
     ),
     ("x = Map({**«self.role})", "a map cannot use `**`; write each key with its value"),
     (
-        "x = Map(«{Role.BUSY: self.term[n] + 1, Role.IDLE: self.term[n] - 1})",
-        "the keys are not in ascending order, and the order matters here; begin with the least key",
-    ),
-    (
         "require(enabled(«self.act, n))",
         "`act` depends on whether it is enabled itself; write the guard that you mean as a method, and call that",
     ),
@@ -196,9 +187,12 @@ LATE_GUARDS = [
         "if n in self.votes:\n    self.flag = True\nrequire(self.flag)",
         "depends on `flag` after a change",
     ),
-    ("self.term[n] += 1\nrequire(self.flag)", "may leave the scope before the guard"),
     (
-        "for k in Node:\n    require(self.flag)\n    self.term[k] += 1",
+        "x = Map({t: t for t in Term})[self.term[n] + 1]\nrequire(self.flag)",
+        "may leave the scope before the guard",
+    ),
+    (
+        "for k in Node:\n    require(self.flag)\n    x = Map({t: t for t in Term})[self.term[k] + 1]",
         "may leave the scope before the guard",
     ),
 ]

@@ -244,10 +244,6 @@ STATEMENTS = [
         "`self.term[n] + self.log.last` combines Term and Index; write int(self.log.last) if you mean its number",
     ),
     (
-        "self.term[n] = («self.term[n] + 1) % 3",
-        "`self.term[n] + 1` leaves the scope after the last element, before the division; write Term(0) + (int(self.term[n]) + 1) % 3",
-    ),
-    (
         "x = 1 % «len(self.votes)",
         "the divisor `len(self.votes)` may be 0; divide by a positive number that is written out, by a constant of the module, or by len(Node)",
     ),
@@ -547,15 +543,6 @@ STATEMENTS = [
     ("«self.flags = True", "unknown variable `flags`; did you mean `flag`?"),
     ("«self.intt()", "unknown method `intt`; define it in the protocol"),
     ("x = «m", "unknown name `m`; use a parameter, a local name, or a variable: self.x"),
-    (
-        "require(«first(t for t in Term if self.flag) < self.term[n] + 1)",
-        "`first((t for t in Term if self.flag))` may be None, but a value of type Term is needed here; "
-        "first check that `first((t for t in Term if self.flag)) is not None`",
-    ),
-    (
-        "x = «Message(term=self.term[n] + 1, sender=self.log[self.log.last].sender)",
-        "the fields stand in another order than in Message, and this order matters here; write them in the order sender, term",
-    ),
     (
         "x = «Message(sender=n, trem=self.term[n])",
         "Message has no field `trem`; did you mean `term`?",

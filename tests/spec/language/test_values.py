@@ -27,7 +27,8 @@ from spec.language import (
     require,
 )
 from spec.language.context import Context, activate
-from spec.language.errors import LeavesScope, NotEnabled
+from spec.language.edge.running import misfit
+from spec.language.errors import NotEnabled
 from spec.language.values import Undefined, elements, in_force, rule_id, show, sort_key
 from spec.quorums import majorities
 
@@ -84,8 +85,7 @@ def test_the_scope_gives_the_elements() -> None:
 def test_neighbours() -> None:
     assert type(Term(0) + 1) is Term
     assert Term(1) - 1 == Term(0)
-    with pytest.raises(LeavesScope, match="^Term 2 is the last of its scope$"):
-        Term(2) + 1
+    assert (Term(2) + 1, misfit(Term(2) + 1)) == (Term(3), "Term 3 lies beyond 2, the last")
     with pytest.raises(Undefined, match="^Term 0 has no element before it$"):
         Term(0) - 1
 
@@ -96,8 +96,7 @@ def test_sums_of_an_element_and_a_number() -> None:
     assert [type(n) for n in (1 + Term(2), sum(t for t in Term), Term(2) * 3, Term(2) % 2)] == [
         int
     ] * 4
-    with pytest.raises(LeavesScope, match="^Term 1 \\+ 2 lies beyond 2, the last$"):
-        Term(1) + Term(2)
+    assert Term(1) + Term(2) - 1 == Term(2)
     with pytest.raises(Undefined, match="^Term 1 - 2 lies before 0$"):
         Term(1) - Term(2)
     assert [len(Node), len(Term), len(Index)] == [3, 3, LENGTH + 2]
@@ -255,11 +254,10 @@ def test_extend_appends_what_lies_beyond_the_end(
             seq_of(entries).extend(window)
 
 
-def test_a_sequence_grows_no_longer_than_the_scope() -> None:
-    with pytest.raises(
-        LeavesScope, match="^a sequence of 4 entries is as long as the scope allows$"
-    ):
-        seq_of([0] * LENGTH).append(Term(0))
+def test_a_sequence_may_grow_longer_than_the_scope() -> None:
+    longer = seq_of([0] * LENGTH).append(Term(0))
+    assert misfit(longer) == "a sequence of 5 entries is longer than the scope allows: 4"
+    assert misfit(longer.tail) == ""
 
 
 def test_the_empty_set() -> None:

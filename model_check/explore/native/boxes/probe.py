@@ -14,7 +14,6 @@ from collections.abc import Iterator
 import numpy as np
 
 from model_check.explore.audit.covering import CoveringAudit
-from model_check.explore.audit.lost_steps import hidden_by_scope
 from model_check.explore.audit.reference import AuditError, Reference, weight
 from model_check.explore.audit.sample import SEED, Budget
 from model_check.explore.interpreter import Permutation, permute
@@ -25,7 +24,7 @@ from model_check.explore.native.boxes.worker import EXACT
 from spec.language import Sort, State
 
 _WALK = 30
-_MOST_AUDITED, _MOST_AT_EDGE = 64, 256
+_MOST_AUDITED = 64
 """The most states that are picked for each box."""
 _STEPS_PER_OFFER = 200
 """For the budget: a box takes about as long as so many steps of a search over states."""
@@ -61,11 +60,6 @@ class BoxProbe:
             if self.budget.spent:
                 break
         return list(audited)
-
-    def hidden(self) -> str:
-        """`hidden_by_scope` for states of the boxes, since walks seldom get to the scope's edge."""
-        self.budget = self.reference.budget = Budget(_STEPS_PER_OFFER * self.sweep.offers)
-        return hidden_by_scope(self.reference, self._members(_MOST_AT_EDGE))
 
     def demand_covered(self, state: State) -> None:
         """A state of some box must cover a renaming of this state."""

@@ -81,11 +81,7 @@ class BoxSearch:
         return out
 
     def _audit(self) -> None:
-        out, probe = self.outcome, BoxProbe(self.sweep)
-        out.sample = probe.run()
-        out.hidden = probe.hidden() if out.left_scope else ""
-        if out.hidden and out.loose:
-            raise NotLocal("only single states can show whether the scope hides a violation")
+        self.outcome.sample = BoxProbe(self.sweep).run()
 
     def _decide(self, loose: Sequence[str]) -> None:
         program, exact = self.engine.program, self.exact

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 
 from model_check.behaviour.fairness import Declaration, Fairness
 from model_check.explore.contract import NotCompilable
@@ -12,8 +13,9 @@ from model_check.explore.native.generating.expressions import Translator
 from model_check.explore.native.generating.layout import WORD_BITS, Slot
 from model_check.explore.native.generating.ranges import check_ranges
 from spec.language import ir
+from spec.language.edge.steps import explicit, history_checks
 from spec.language.errors import short_path
-from spec.language.types import INT, MapType, SetType
+from spec.language.types import BOOL, INT, MapType, SetType
 
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")
@@ -41,7 +43,6 @@ def write_actions(
     With `fairness`, they also write what the graph for liveness needs (`kernel.py`).
     """
     actions = writer.layout.protocol.ir.actions
-    check_ranges(writer.layout, actions)
     for number, act in enumerate(actions):
         define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
         mark = len(writer.lines)
@@ -66,12 +67,24 @@ class ActionTranslator(Translator):
         self.number, self.copied, self.fair = number, False, fair
         self.arguments: dict[str, str] = {}
         """The code for each parameter. A procedure has names of its own."""
+        self.lacks_room = False
+        """Whether each sum must fit, as in a search of an earlier release (`earlier_edge.py`)."""
 
-    def leave_if(self, condition: str) -> None:
+    def value(self, e: ir.Expr) -> str:
+        """Source of an expression's value."""
+        if self.lacks_room and ir.is_sum(e):
+            self._Within(ir.Within(values=(), condition=ir.Fits(type=BOOL, of=e), of_history=False))
+        return super().value(e)
+
+    def _Within(self, s: ir.Within) -> None:
         """End the action if it leaves the scope, and note the state.
 
         EV has a word for this after the counts of all actions.
         """
+        condition = f"not {self.value(s.condition)}"
+        if s.of_history:
+            self.writer.when(condition, "overflows = True")
+            return
         with self.writer.block(f"if {condition}:"):
             self.writer.line(f"EV[{len(self.layout.protocol.ir.actions) + self.number}] = p + 1")
             if self.fair is not None:
@@ -98,8 +111,13 @@ class ActionTranslator(Translator):
 
     def write(self, act: ir.Action) -> None:
         """Write the body of the action's function."""
+        protocol = self.layout.protocol
+        edge = explicit(protocol.ir, act)
+        self.lacks_room = bool(edge.roomy) and self.layout.coded == protocol.context.sizes
+        act = replace(act, body=edge.body)
+        check_ranges(self.layout, [act])
         self._count(act)
-        guards, effects = _split(act, self.fair is not None)
+        guards, effects = _split(act)
         with self.writer.block("for once in range(1):"):
             self._level(act, guards, effects, 0)
 
@@ -129,7 +147,7 @@ class ActionTranslator(Translator):
         self.arguments = dict(self.names)
         self._run(guards[level])
         if level == len(act.parameters):
-            self._run(effects)
+            self._run_to_end(effects)
             self._emit()
             return
         with self.each(act.parameters[level], self.writer.block):
@@ -166,6 +184,14 @@ class ActionTranslator(Translator):
     def _run(self, statements: Iterable[ir.Statement]) -> None:
         for statement in statements:
             getattr(self, f"_{type(statement).__name__}")(statement)
+
+    def _run_to_end(self, statements: list[ir.Statement]) -> None:
+        checks = history_checks(*statements)
+        if checks:
+            self.writer.line("overflows = False")
+        self._run(statements)
+        if checks:
+            self._undefined_if("overflows", checks[0].place, "continue")
 
     def _Let(self, s: ir.Let) -> None:
         self.let(s.name, s.value)
@@ -363,15 +389,14 @@ def _writes(s: ir.Statement) -> bool:
     return any(isinstance(x, (ir.Store, ir.Insert, ir.Remove)) for x in ir.walk(s))
 
 
-def _split(act: ir.Action, labelled: bool) -> tuple[list[list[ir.Statement]], list[ir.Statement]]:
+def _split(act: ir.Action) -> tuple[list[list[ir.Statement]], list[ir.Statement]]:
     """The leading guards and lets by loop level, then the remaining statements.
 
-    Each stands at the first level that binds its parameters and keeps the order of the guards. If
-    steps out of the scope are `labelled`, such a statement needs all parameters.
+    Each stands at the first level that binds its parameters and keeps the order of the guards.
     """
     names = [b.name for b in act.parameters]
-    # CPython evaluates nothing below a set that is empty. So an expression that may have no value,
-    # or leave the scope, must not move above such a set.
+    # CPython evaluates nothing below a set that is empty. So an expression that may have no value
+    # must not move above such a set.
     sure = max(
         (i + 1 for i, b in enumerate(act.parameters) if isinstance(b.domain, ir.SetDomain)),
         default=0,
@@ -386,15 +411,7 @@ def _split(act: ir.Action, labelled: bool) -> tuple[list[list[ir.Statement]], li
         needed = [names.index(u) + 1 for u in used if u in names] + [
             at_level[u] for u in used if u in at_level
         ]
-        leaves = ir.may_leave_scope(statement)
-        level = max(
-            [
-                level,
-                *needed,
-                sure if leaves or ir.may_lack_value(statement) else 0,
-                len(names) if leaves and labelled else 0,
-            ]
-        )
+        level = max([level, *needed, sure if ir.may_lack_value(statement) else 0])
         if isinstance(statement, ir.Let):
             at_level[statement.name] = level
         levels[level].append(statement)

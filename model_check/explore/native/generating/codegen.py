@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from types import ModuleType
 
-from model_check.behaviour.edge import guard_follows_sum
+from model_check.behaviour.edge import guard_follows_store
 from model_check.behaviour.evaluation import TYPE_INVARIANT, abstraction
 from model_check.behaviour.fairness import Fairness
 from model_check.explore.contract import BY_STUTTER, NotCompilable, Options
@@ -62,7 +62,8 @@ class Program:
             )
         self.writer = Writer(layout)
         self.options = options
-        self.doubtful = {a.name for a in self.protocol.ir.actions if guard_follows_sum(a)}
+        spec = self.protocol.ir
+        self.doubtful = {a.name for a in spec.actions if guard_follows_store(spec, a)}
         """The actions that may leave the scope although a later guard forbids them."""
         of_kind = self.protocol.ir.of_kind
         self.invariants, self.action_properties = of_kind("invariant"), of_kind("action_property")
@@ -73,7 +74,7 @@ class Program:
         self.step_names = [p.name for p in self.action_properties]
         if options.refinement is not None:
             abstract, mapping = abstraction(self.protocol, options.refinement)
-            write_refinement(self.writer, Layout(abstract), mapping)
+            write_refinement(self.writer, Layout(abstract, coded=layout.coded), mapping)
             self.step_names.append(mapping.name)
         self._predicates()
         self._check_state()

@@ -36,7 +36,7 @@ class Translator(Values):
 
     def _Call(self, e: ir.Call) -> str:
         arguments = [self.atom(a) for a in e.arguments]
-        inner = copy.copy(self)  # within an action, it also notes where the helper leaves the scope
+        inner = copy.copy(self)
         inner.now = self.after if e.primed and self.after else self.now
         inner.names = {p: a for (p, _), a in zip(e.helper.parameters, arguments, strict=True)}
         return inner.value(e.helper.body)

@@ -30,6 +30,8 @@ from typing import Any, cast
 from model_check.explore.contract import NotCompilable
 from model_check.explore.native.compiling.runtime import TAG_SHIFT
 from spec.language import Protocol, ScopeError, Seq, State, Window
+from spec.language.edge.room import sizes_with_room, too_much_room
+from spec.language.errors import short_path
 from spec.language.ir import Variable
 from spec.language.types import (
     BoolType,
@@ -94,9 +96,15 @@ class Layout:
     protocol: Protocol
     slots: dict[str, Slot] = field(default_factory=dict)
     fixed_words: int = 0
+    coded: dict[type, int] = field(default_factory=dict)
+    """The sizes of the sorts with their room (`spec/language/edge`). Codes are made for these."""
 
     def __post_init__(self) -> None:
         self._decoded: dict[tuple[Type, int], Any] = {}
+        spec, context = self.protocol.ir, self.protocol.context
+        if place := too_much_room(spec, context):
+            raise self._too_large(f"the value at {short_path(str(place))} may lie far beyond it")
+        self.coded = sizes_with_room(spec, context) | self.coded
         self._place()
 
     def _too_large(self, found: str) -> ScopeError:
@@ -112,8 +120,8 @@ class Layout:
         return number_of_elements(type_, self.protocol.context.sizes)
 
     def capacity(self, type_: SeqType | WindowType) -> int:
-        """Length of the longest sequence."""
-        return self.protocol.context.sizes[type_.index.cls]
+        """Length of the longest sequence that has a code."""
+        return self.coded[type_.index.cls]
 
     def entries(self, type_: MapType) -> int:
         """The number of a map's entries."""
@@ -148,7 +156,7 @@ class Layout:
             case SeqType() | WindowType():
                 return (1 << self.width(type_)) - 1
             case _:
-                return self.size(type_) - 1
+                return self.values(type_) - 1
 
     def width(self, type_: Type) -> int:
         """The number of bits of a code.
@@ -178,7 +186,7 @@ class Layout:
         """
         match type_:
             case SortType() | EnumType() | BoolType():
-                return self.size(type_)
+                return number_of_elements(type_, self.coded)
             case OptionType(of=of) if self.values(of):
                 return self.values(of) + 1
             case RecordType() | MapType():
@@ -341,7 +349,7 @@ class Layout:
             case SeqType() | WindowType():
                 return self._decode_sequence(type_, code)
             case _:
-                return elements_of(type_, self.protocol.context.sizes)[code]
+                return elements_of(type_, self.coded)[code]
 
     def _decode_sequence(self, type_: SeqType | WindowType, code: int) -> Any:
         width, capacity, index_width = (

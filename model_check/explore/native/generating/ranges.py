@@ -4,7 +4,7 @@ Compiled code has 64 bits, and does not check indexes. So each plain number must
 element must lie within the scope, unless it is only compared. Otherwise the interpreter answers.
 
 An element is within the scope if it comes from a state or a binder, or if the generated code
-tests it, as after `x + 1`. That leaves the elements that a spec writes as numbers.
+caps it, as after `x + 1`. That leaves the elements that a spec writes as numbers.
 """
 
 from __future__ import annotations
@@ -103,7 +103,7 @@ class _Ranges:
                     self._compared(side, names)
             case ir.Shift():
                 self.visit(e.of, names)
-                elements = Range(0, self.layout.size(e.type) - 1)
+                elements = Range(0, self.layout.greatest(e.type))
                 _fitting(e, elements.combined(e.operator, self.range_of(e.by, names)))
             case _ if e.type == INT:
                 return _fitting(e, self._number(e, names))
@@ -132,7 +132,7 @@ class _Ranges:
                 return names[e.name]
             case ir.Ordinal():
                 self.visit(e.of, names)
-                return Range(0, self.layout.size(e.of.type) - 1)
+                return Range(0, self.layout.greatest(e.of.type))
             case ir.Size():
                 self.visit(e.of, names)
                 return Range(0, self._most_members(e.of.type))

@@ -18,6 +18,7 @@ from model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slo
 from model_check.explore.native.generating.rewrites import has_member
 from model_check.explore.spelling.copying import ReadBefore
 from spec.language import ir
+from spec.language.edge.conditions import in_numbers
 from spec.language.errors import short_path
 from spec.language.types import (
     BOOL,
@@ -289,16 +290,8 @@ class Values:
         capacity, width, _ = self._sequence(e.type)
         sequence, entry = self.atom(e.sequence), self.code(e.entry)
         last = self.writer.local(self.last(sequence, e.type))
-        self.leave_if(f"{last} >= {capacity}")
-        return (
-            f"({sequence} + {1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) "
-            f"* {width})))"
-        )
-
-    def leave_if(self, condition: str) -> None:
-        """End the action if it leaves the scope: then it is not enabled."""
-        with self.writer.block(f"if {condition}:"):
-            self.writer.leave()
+        added = f"{1 << capacity * width} + ({entry} << (({capacity} - 1 - {last}) * {width}))"
+        return f"({sequence} + {added} if {last} < {capacity} else {sequence})"
 
     def _entries(self, above: str, through: str, capacity: int, width: int) -> str:
         """Mask of the entries at positions above+1..through."""
@@ -361,9 +354,9 @@ class Values:
 
     def _Concat(self, e: ir.Concat) -> str:
         capacity, width, _ = self._sequence(e.type)
-        left, right = self.atom(e.left), self.atom(e.right)
+        left, right = self.atom(e.left), self._named(e.right)
         length = self.writer.local(self.last(left, e.type))
-        self.leave_if(f"{length} + {self.last(right, e.type)} > {capacity}")
+        self.writer.when(f"{length} + {self.last(right, e.type)} > {capacity}", f"{right} = 0")
         # The lengths stand above the entries, so they add up.
         entries = f"({right} & {(1 << capacity * width) - 1})"
         return (
@@ -374,18 +367,20 @@ class Values:
     def _Neighbour(self, e: ir.Neighbour) -> str:
         name = self._named(e.of)
         if e.by == 1:
-            self.leave_if(f"{name} >= {self.layout.size(e.type) - 1}")
-            return f"({name} + 1)"
+            return f"min({name} + 1, {self.layout.greatest(e.type)})"
         self._undefined_if(f"{name} == 0", e.place, f"{name} = 1")
         return f"({name} - 1)"
 
     def _Shift(self, e: ir.Shift) -> str:
         name = self.writer.local(f"{self.value(e.of)} {e.operator} {self.value(e.by)}")
         if ir.may_pass_end(e, "+"):
-            self.leave_if(f"{name} >= {self.layout.size(e.type)}")
+            self.writer.line(f"{name} = min({name}, {self.layout.greatest(e.type)})")
         if ir.may_pass_end(e, "-"):
             self._undefined_if(f"{name} < 0", e.place, f"{name} = 0")
         return name
+
+    def _Fits(self, e: ir.Fits) -> str:
+        return self.value(in_numbers(e))
 
     def _Ordinal(self, e: ir.Ordinal) -> str:
         return self.value(e.of)

@@ -64,7 +64,9 @@ class Engine:
     ) -> None:
         self.protocol, self.options = protocol, options
         with generating():
-            self.layout = Layout(protocol)
+            # The rows of a search that an earlier release has saved have no room.
+            coded = dict(protocol.context.sizes) if options.as_written and options.save else {}
+            self.layout = Layout(protocol, coded=coded)
             self.program = self.program_class(self.layout, options, self.wide, fairness)
             self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]

@@ -75,15 +75,14 @@ def test_a_step_of_loose_boxes_alone_is_neither_taken_nor_blocked_by_the_scope(l
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("default_rounds", "keeps_boxes"), [(2, False), (8, True)])
-def test_a_violation_that_the_scope_hides_is_not_green(default_rounds, keeps_boxes, load_spec):
+@pytest.mark.parametrize("default_rounds", [2, 8])
+def test_a_violation_behind_a_sum_is_found(default_rounds, load_spec):
     # Walks switch the nodes on too soon to get to the last round.
     tick = action("tick", "n: Node", ["not self.on[n]"], ["self.round[n] = self.round[n] + 1"])
     end = action("end", "n: Node", ["self.on[n]", "self.round[n] + 1 > 7"], ["self.done = True"])
     text = cluster(tick, small.SWITCH, end, small.safe("not self.done"), rounds=default_rounds)
     found = check(load_spec(text).Cluster(Scope(node=2, round=8)), boxes=True)
-    assert (found.verdict, found.boxes) == ("inconclusive", keeps_boxes)
-    assert "safe fails after end" in found.hidden
+    assert found.property == "safe"
 
 
 def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):

@@ -18,17 +18,11 @@ from model_check.explore.native.generating.expressions import Translator
 from model_check.explore.native.generating.layout import Layout, Slot
 from model_check.explore.native.generating.symmetry import Orbit
 from spec.language import ir
-from spec.language.comparisons import Comparisons
 from spec.language.types import SortType
-from tests.model_check.evaluation_order import stored_ascending
 
 
 def _neighbour_stays(self: Translator, e: ir.Neighbour) -> str:
     return self.value(e.of)
-
-
-def _neighbour_past_the_end(self: Translator, e: ir.Neighbour) -> str:
-    return f"({self.value(e.of)} + {e.by})"
 
 
 def _append_forgets(self: Translator, e: ir.Append) -> str:
@@ -99,15 +93,6 @@ def _last_not_first(original: Callable[..., str]) -> Callable[..., str]:
     return first
 
 
-def _never_leaves(original: Callable[..., None]) -> Callable[..., None]:
-    def leave_if(self: Translator, condition: str) -> None:
-        number, _, end = condition.partition(" >= ")
-        self.writer.line(f"if {condition}:")
-        self.writer.line(f"    {number} = {end} - 1")
-
-    return leave_if
-
-
 def _goes_on_after_failing(self: Writer) -> None:
     if self.loops:
         self.leaves = True
@@ -115,9 +100,9 @@ def _goes_on_after_failing(self: Writer) -> None:
 
 
 def _hoists_over_empty(original: Callable[..., Any]) -> Callable[..., Any]:
-    def split(act: ir.Action, labelled: bool) -> Any:
+    def split(act: ir.Action) -> Any:
         with mock.patch.object(ir, "may_lack_value", return_value=False):
-            return original(act, labelled)
+            return original(act)
 
     return split
 
@@ -159,11 +144,9 @@ def _sums_all(original: Callable[..., str]) -> Callable[..., str]:
     return total
 
 
-ORDER = "a > b is stored as b < a"
-
 _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "x + 1 is x": (Translator, "_Neighbour", _neighbour_stays),
-    "x + 1 leaves no scope": (Translator, "_Neighbour", _neighbour_past_the_end),
+    "x + 1 leaves no scope": (Translator, "_Fits", lambda self, e: "True"),
     "append forgets": (Translator, "_Append", _append_forgets),
     "windows are dropped": (Translator, "_joined", _splice_keeps_one_more(Translator._joined)),
     "and, or are eager": (Translator, "_Junction", _eager),
@@ -178,11 +161,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
         _changes_while_it_looks,
     ),
     "first is last": (Translator, "_First", _last_not_first(Translator._First)),
-    "nothing leaves the scope": (
-        actions.ActionTranslator,
-        "leave_if",
-        _never_leaves(Translator.leave_if),
-    ),
+    "nothing leaves the scope": (actions.ActionTranslator, "_Within", lambda self, s: None),
     "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
     "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
     "actions do not see their own writes": (
@@ -190,7 +169,6 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
         "_copy",
         _reads_the_old_state(actions.ActionTranslator._copy),
     ),
-    ORDER: (Comparisons, "_comparison", stored_ascending(Comparisons._comparison)),
     "a sum forgets its filter": (Translator, "_Total", _sums_all(Translator._Total)),
     "one sequence hides the next": (Translator, "_Concat", lambda self, e: self.value(e.left)),
     "difference is union": (Translator, "_SetOperation", _difference_is_union),
@@ -231,7 +209,7 @@ CORNERS = ("a failing loop goes on", "guards stand above empty sets")
 """Those that random protocols seldom show: `corners.py` does."""
 COUNTING = ("a sum forgets its filter", "one sequence hides the next")
 """Those that show only in protocols that count."""
-LOOSE = (*CORNERS, ORDER)
+LOOSE = CORNERS
 """Those that show only where an expression may be undefined."""
 
 

@@ -10,12 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from ionian import Scope, assert_holds, check, refine, state_graph
+from ionian import Scope, check, refine
 from ionian.cli.main import run
 from model_check.behaviour.trace import first_wrong_step
-from model_check.explore import interpreter
 from model_check.explore.check import ENGINES
-from model_check.explore.contract import Options
 from tests.model_check import token_history
 from tests.model_check.token_history import BlinkingLift, Counted, Fuse, Lift, LoggedLift, Token
 
@@ -60,29 +58,12 @@ def test_counters_and_logs_are_ignored_for_safety_liveness_and_refinement(engine
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-def test_a_run_that_only_the_history_ends_has_no_verdict(engine):
-    protocol = LoggedLift(Scope(floor=3, index=2))
-    result = check(protocol, engine=engine, properties=("arrives",))
-    assert (result.verdict, result.needs_history) == ("inconclusive", "arrives")
-    assert (result.ignored, result.distinct_states) == ((), len(state_graph(protocol)))
-    assert "In a longer run, arrives is violated" in result.warnings[0]
-
-
-@pytest.mark.parametrize("engine", ENGINES)
-def test_the_verdict_says_if_it_needs_the_bound_of_the_history(engine):
-    name, floors = "stays_low", 4
-    options = {
-        "spec": LoggedLift(Scope(floor=floors, index=2)),
-        "engine": engine,
-        "properties": (name,),
-    }
-    result = assert_holds(**options, unreached=[name])
-    assert (result.ignored, result.distinct_states) == ((), len(state_graph(options["spec"])))
-    with pytest.raises(AssertionError) as raised:
-        assert_holds(**options)
-    assert f"but violated beyond the scope of unread history: {name}" in " ".join(
-        str(raised.value).split()
-    )
+@pytest.mark.parametrize(("floors", "name"), [(3, "arrives"), (4, "stays_low")])
+def test_the_history_of_a_counterexample_may_exceed_the_scope(engine, floors, name):
+    protocol = LoggedLift(Scope(floor=floors, index=2))
+    result = check(protocol, engine=engine, properties=(name,))
+    assert (result.property, result.ignored) == (name, ("log", "balance"))
+    assert first_wrong_step(protocol, result.trace) == ""
 
 
 def test_a_full_counter_does_not_hide_a_deadlock():
@@ -111,29 +92,16 @@ def test_a_search_may_begin_at_a_state_with_history():
     "seeds", [range(8), pytest.param(range(300), marks=pytest.mark.long)], ids=["some", "many"]
 )
 def test_random_protocols_with_history(seeds, tmp_path):
-    """The oracles are the same text without its history, and the interpreter on the
-    whole protocol.
-    """
+    """The oracle is the same text without its history."""
     met = Counter()
     for plain, recording in pairs(seeds, tmp_path):
         expected = check(plain, engine="interpreter")
         result, compiled = (check(recording, engine=engine) for engine in reversed(ENGINES))
         assert (result.trace, figures(result)) == (compiled.trace, figures(compiled))
-        if result.ignored:
-            assert (result.property, figures(result)) == (expected.property, figures(expected))
-        else:
-            assert expected.verdict == "violated"
-            assert result.trace or result.needs_history == expected.property
+        assert (result.property, figures(result)) == (expected.property, figures(expected))
         assert result.trace is None or first_wrong_step(recording, result.trace) == ""
-        if result.violation is None:
-            assert (
-                interpreter.explore(recording, Options(deadlock=True, max_depth=3)).violation
-                is None
-            )
-        met["again" if not result.ignored else "lasso" if result.lasso else result.verdict] += 1
-    assert set(met) >= (
-        {"holds", "violated", "lasso", "again"} if len(seeds) > 100 else {"holds"}
-    ), met
+        met["lasso" if result.lasso else result.verdict] += 1
+    assert set(met) >= ({"holds", "violated", "lasso"} if len(seeds) > 100 else {"holds"}), met
 
 
 def test_the_report_names_what_was_ignored(capsys):

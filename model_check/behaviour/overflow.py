@@ -1,0 +1,116 @@
+"""Gives a search its verdict although history has outgrown the scope.
+
+No engine can go on from such a state, and to leave the step out could hide a violation. So the
+properties that do not read this history get a search without it. The others get a search in which
+it bounds the runs. That one can find a violation, but its verdict is never green.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeAlias, TypeVar
+
+from model_check.behaviour.edge import history_as_bound
+from model_check.behaviour.evaluation import ill_typed
+from model_check.behaviour.history import projected, unread_history, with_history, without_history
+from model_check.behaviour.trace import Origin, Trace
+from model_check.behaviour.verdict import EngineResult
+from spec.language import IonianError, Protocol, ir
+from spec.language.errors import HistoryOverflow, short_path
+
+R = TypeVar("R", bound=EngineResult)
+Evaluated: TypeAlias = Sequence[ir.Property | ir.Refinement]
+
+
+@dataclass(frozen=True)
+class Attempt:
+    """A form of the protocol to search. It lacks the `lost` properties."""
+
+    protocol: Protocol
+    start: Trace | None = None
+    lost: tuple[str, ...] = ()
+
+    def kept(self, names: tuple[str, ...] | None) -> tuple[str, ...] | None:
+        """Those of the chosen properties that this form has."""
+        return names and tuple(name for name in names if name not in self.lost)
+
+
+def despite_history(
+    protocol: Protocol,
+    evaluated: Evaluated,
+    run: Callable[[Attempt], R],
+    start: Trace | None = None,
+) -> R:
+    """The result of `run` for the protocol itself, unless history would stop a step there."""
+    if start is not None and (large := ill_typed(protocol, start.states[-1])):
+        raise IonianError(
+            f"`{large[0]}` lies beyond the scope at the end of the trace; start earlier"
+        )
+    try:
+        return run(Attempt(protocol, start))
+    except HistoryOverflow as overflow:
+        overflows = [overflow]
+    free = _without(protocol, evaluated, run, start, overflows)
+    lost = _reading(protocol, evaluated, overflows)
+    if free is not None and (free.trace or free.stopped or free.hidden or not lost):
+        return free
+    bound = history_as_bound(type(protocol))(
+        protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems
+    )
+    found = run(Attempt(bound, start))
+    found.origin = Origin.of(protocol)
+    if found.trace is not None:
+        found.trace = replace(found.trace, origin=found.origin)
+    elif claims := [each.name for each in lost if _kind(each) != "witness"]:
+        found.hidden = f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}"
+    elif free is not None:
+        reached = vars(found)["witnesses"]
+        vars(free)["witnesses"] |= {each.name: reached.get(each.name) for each in lost}
+        return free
+    return found
+
+
+def _without(
+    protocol: Protocol,
+    evaluated: Evaluated,
+    run: Callable[[Attempt], R],
+    start: Trace | None,
+    overflows: list[HistoryOverflow],
+) -> R | None:
+    """The search without the history that overflows. None if the search itself needs that."""
+    lost = _reading(protocol, evaluated, overflows)
+    if any(_kind(each) in ("constraint", "mapping") for each in lost):
+        return None
+    ignored = unread_history(protocol.ir, *(each for each in evaluated if each not in lost))
+    if overflows[-1].variable not in ignored:
+        raise overflows[-1]
+    smaller = without_history(protocol, ignored)
+    first = start and Trace(start.origin, projected(start.states[-1], smaller))
+    try:
+        found = run(Attempt(smaller, first, tuple(each.name for each in lost)))
+    except HistoryOverflow as overflow:
+        overflows.append(overflow)
+        return _without(protocol, evaluated, run, start, overflows)
+    found.origin = Origin.of(protocol)
+    if (trace := found.trace) is not None:
+        found.trace = with_history(protocol, trace, start)
+        if found.trace is None:
+            found.hidden = f"{trace.violates} fails in a run in which {_in_words(overflows[0])}"
+    return found
+
+
+def _reading(
+    protocol: Protocol, evaluated: Evaluated, overflows: list[HistoryOverflow]
+) -> Evaluated:
+    names = {overflow.variable for overflow in overflows}
+    return [each for each in evaluated if not names.issubset(unread_history(protocol.ir, each))]
+
+
+def _kind(evaluated: ir.Property | ir.Refinement) -> str:
+    return evaluated.kind if isinstance(evaluated, ir.Property) else "mapping"
+
+
+def _in_words(overflow: HistoryOverflow) -> str:
+    place = f"{short_path(overflow.file)}:{overflow.line}"
+    return f"the history `{overflow.variable}` outgrows the scope at {place}"

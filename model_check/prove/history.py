@@ -1,0 +1,41 @@
+"""Keeps what a proof adds to its spec from stopping a step at the end of a sort.
+
+The obligation `defined` shows that history fits. A counter in a sort of its own needs no such
+proof: the proof covers every size of that sort, and each run of the spec fits one of them.
+"""
+
+from __future__ import annotations
+
+from model_check.behaviour.edge import exceeding, growing_history
+from model_check.behaviour.history import ir_without_history, unread_history
+from model_check.behaviour.redefined import specs_of
+from spec.language import Protocol, ir
+from spec.language.parser import with_sorts
+
+
+def counters_of_their_own(protocol: ir.ProtocolIR) -> list[str]:
+    """The history variables that exceed only sorts which nothing but history uses."""
+    growing = growing_history(protocol)
+    if not growing:
+        return []
+    used = with_sorts(ir_without_history(protocol, unread_history(protocol))).sorts
+    return [name for name, sorts in growing.items() if sorts.isdisjoint(used)]
+
+
+def refuse_added_bounds(proof: type[Protocol]) -> None:
+    """Raise SpecError if a plain variable of a proof may stop a step of its spec."""
+    specs = specs_of(proof)
+    if any(vars(cls).get("is_variant") for cls in proof.__mro__ if cls not in specs):
+        return
+    known = {variable.name for spec in specs for variable in spec.ir.variables}
+    for spec in specs:
+        names = {action.name for action in spec.ir.actions}
+        steps = (action for action in proof.ir.actions if action.name in names)
+        for name, sorts in exceeding(proof.ir, proof.ir.init, *steps).items():
+            variable, shared = proof.ir.variable(name), sorts.intersection(spec.ir.sorts)
+            if shared and name not in known and variable.kind != "history":
+                raise variable.place.error(
+                    f"at the last {min(map(str, shared))}, `{name}` could hide a step of "
+                    f"{spec.ir.name} from the proof; declare it as History[{variable.type}], "
+                    "or declare the class with `variant=True`"
+                )

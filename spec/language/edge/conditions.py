@@ -1,0 +1,86 @@
+"""Builds conditions of the IR, and leaves out the parts that are always true."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from spec.language import ir
+from spec.language.types import BOOL, INT, OptionType, SeqType, WindowType
+
+TRUE = ir.Const(type=BOOL, value=True)
+
+
+def all_of(*parts: ir.Expr) -> ir.Expr:
+    """The conjunction, from the left."""
+    kept = tuple(part for part in parts if part is not TRUE)
+    if len(kept) > 1:
+        return ir.Junction(type=BOOL, operator="and", operands=kept)
+    return kept[0] if kept else TRUE
+
+
+def either(first: ir.Expr, second: ir.Expr) -> ir.Expr:
+    """The disjunction, from the left."""
+    return ir.Junction(type=BOOL, operator="or", operands=(first, second))
+
+
+def negated(condition: ir.Expr) -> ir.Expr:
+    """The negation."""
+    return ir.Not(type=BOOL, operand=condition)
+
+
+def branch(condition: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
+    """`then if condition else otherwise`."""
+    if then is otherwise:
+        return then
+    return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise)
+
+
+def for_all(binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
+    """`all(body for ...)`."""
+    if body is TRUE:
+        return body
+    return ir.Quantifier(type=BOOL, operator="all", binders=binders, body=body)
+
+
+def below(local: ir.LetIn, value: ir.Expr, body: ir.Expr) -> ir.Expr:
+    """Another body below a local name."""
+    return body if body is TRUE else replace(local, type=body.type, value=value, body=body)
+
+
+def defined_if(condition: ir.Expr, value: ir.Expr, place: ir.Place) -> ir.Expr:
+    """A value that is undefined unless a condition holds."""
+    option = OptionType(value.type)
+    some, none = ir.Some(type=option, value=value), ir.Const(type=option, value=None)
+    return ir.Unwrap(type=value.type, option=branch(condition, some, none), place=place)
+
+
+def last_of(e: ir.Expr) -> ir.Expr:
+    """The last position of a sequence or a window. An element stands for itself."""
+    if isinstance(e.type, SeqType | WindowType):
+        return ir.Bound(type=e.type.index, sequence=e, which="last")
+    return e
+
+
+def in_numbers(fits: ir.Fits) -> ir.Expr:
+    """The same condition for an engine that has plain numbers."""
+
+    def number(e: ir.Expr) -> ir.Expr:
+        return ir.Ordinal(type=INT, of=last_of(e))
+
+    def plus(left: ir.Expr, right: ir.Expr, sign: str = "+") -> ir.Expr:
+        return ir.Arithmetic(type=INT, operator=sign, left=left, right=right)
+
+    one, sort = ir.Const(type=INT, value=1), fits.of.type
+    match fits.of:
+        case ir.Neighbour(of=before, by=1) | ir.Append(sequence=before):
+            found = plus(number(before), one)
+        case ir.Shift(of=before, operator=sign, by=by):
+            found = plus(number(before), by, sign)
+        case ir.Concat(left=left, right=right):
+            found = plus(number(left), number(right))
+        case _:
+            found = number(fits.of)
+    if isinstance(sort, SeqType | WindowType):
+        # The position after the last entry belongs to the sort, too.
+        found, sort = plus(found, one), sort.index
+    return ir.Compare(type=BOOL, operator="<", left=found, right=ir.SortSize(type=INT, of=sort))

@@ -1,0 +1,150 @@
+"""Neither a sum nor history is a guard: a mistake at the last element of a sort is found."""
+
+import pytest
+
+FOLLOWING = "self.head = self.following()"
+LAST_TRY = "if self.failures + 1 > 2:"
+RECORDED = "self.first_silent = max(self.first_silent, n + 1)"
+MENDED = {" or self.is_tail(n))  # the mistake": ")"}
+IN_INIT = {
+    "def init(self) ->": "def init(self, n: Node) ->",
+    "super().init()": "super().init(n)",
+    "self.answered = Set()": "self.answered = Set({p for p in Node if p == n and self.is_tail(n)})",
+    "self.first_silent = Node(0)": "self.first_silent = n + 1",
+    RECORDED: "pass",
+    **MENDED,
+}
+PLAIN = "check --engine interpreter"
+
+
+@pytest.mark.parametrize(
+    ("command", "violated"),
+    [
+        ("check sum_chain.py:ChainProof", "answers_are_stored after 1 step"),
+        ("bmc sum_chain.py:ChainProof --depth 2", "answers_are_stored"),
+        ("induct sum_chain.py:ChainProof", "answers_are_stored"),
+        ("simulate sum_chain.py:ChainProof", "answers_are_stored"),
+        ("check sum_line.py:LineProof", "arrives"),
+        ("check sum_lease.py:Lease", "one_holder after 11 steps"),
+        ("check sum_poll.py", "gets_an_answer"),
+        ("check sum_slots.py:Buffer", "nothing_is_overwritten after 4 steps"),
+        ("check sum_tries.py --max-depth 20", "lock_is_returned after 6 steps"),
+        ("bmc sum_tries.py --depth 6", "lock_is_returned"),
+        pytest.param("prove sum_chain.py:ChainProof --jobs 1", "answers", marks=pytest.mark.slow),
+        pytest.param("prove sum_relay.py:RelayProof --jobs 1", "one_works", marks=pytest.mark.slow),
+    ],
+)
+def test_the_mistake_is_found(command, violated, ionian):
+    status, text = ionian(command)
+    assert (status, f"VIOLATED {violated}" in text, "warning" in text) == (1, True, False), text
+
+
+def test_progress_is_not_proved_with_history_that_stops_a_step(ionian):
+    status, text = ionian("prove sum_line.py:LineProof --progress --jobs 1")
+    assert (status, "the history `asked` does not fit" in text) == (2, True)
+
+
+@pytest.mark.parametrize("command", ["check", "bmc --depth 4"])
+@pytest.mark.parametrize(
+    "wraps",
+    [
+        "self.head += 1\n        if self.head == len(Slot):\n            self.head = Slot(0)",
+        "self.head = self.head + 1 if self.head + 1 in Slot else Slot(0)",
+        "self.head = Slot(0) + (self.head + 4 - 3) % len(Slot)",
+    ],
+)
+def test_each_way_to_wrap_round_is_a_step(wraps, command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_slots.py', {FOLLOWING: wraps})}:Buffer")
+    assert (status, "VIOLATED nothing_is" in text, "warning" in text) == (1, True, False), text
+
+
+@pytest.mark.parametrize("command", ["check", "bmc --depth 6"])
+def test_a_sequence_may_be_too_long_within_a_step(command, ionian, changed):
+    edits = {
+        "import Ordered": "import Position, Seq, Ordered",
+        "class Tries": "class Index(Position): pass\nclass Tries",
+        "attempt=3": "attempt=3, index=1",
+        LAST_TRY: "if len(self.log.append(True).append(True).tail) < self.failures:",
+        "gone: bool": "gone: bool\n    log: Seq[Index, bool]",
+        "self.gone = False": "self.gone = False\n        self.log = Seq.empty(Index)",
+    }
+    status, text = ionian(f"{command} {changed('sum_tries.py', edits)}")
+    assert (status, "VIOLATED lock_is" in text, "warning" in text) == (1, True, False), text
+
+
+def test_an_entry_beyond_the_scope_is_undefined(ionian, changed):
+    wraps = "self.head = Slot(0) if self.unread[self.head + 1] else self.following()"
+    status, text = ionian(f"check {changed('sum_slots.py', {FOLLOWING: wraps})}:Buffer")
+    assert (status, "the map has no entry for 3" in text) == (2, True)
+
+
+@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 1"])
+def test_history_removes_no_initial_state(command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_chain.py', IN_INIT)}:ChainProof")
+    assert (status, "VIOLATED answers_are_stored" in text) == (1, True), text
+
+
+@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 4", "induct"])
+def test_a_property_of_history_beyond_the_scope_is_not_green(command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_chain.py', MENDED)}:ChainProof")
+    assert (status, "later_nodes_are_silent cannot be judged" in text) == (3, True), text
+
+
+def test_a_witness_of_such_history_leaves_the_verdict_green(ionian, changed):
+    path = changed("sum_chain.py", MENDED | {'@lemma("answers")': "@witness", "lemma,": "witness,"})
+    status, text = ionian(f"{PLAIN} {path}:ChainProof")
+    assert (status, "never reached" in text) == (0, False), text
+
+
+def test_a_run_with_history_beyond_the_scope_can_be_replayed(ionian, tmp_path):
+    file = tmp_path / "run.itf.json"
+    assert ionian(f"{PLAIN} sum_chain.py:ChainProof --itf {file}")[0] == 1
+    status, text = ionian(f"replay {file}")
+    assert (status, "VALID 1 step" in text) == (0, True), text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("edits", "status", "said"),
+    [
+        ({}, 3, "the history `first_silent` does not fit"),
+        ({"History[Node]": "Node"}, 2, "declare it as History[Node]"),
+        ({"require(n in self.stored)": "require(n in self.stored and n + 1 in Node)"}, 0, "PROVED"),
+        ({"n + 1)": "n + 1 - 1)", "all(n < self": "all(n <= self"}, 0, "PROVED"),
+    ],
+)
+def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, changed):
+    found, text = ionian(f"prove {changed('sum_chain.py', MENDED | edits)}:ChainProof --jobs 1")
+    assert (found, said in text) == (status, True), text
+
+
+def test_liveness_names_the_runs_that_leave_the_scope(ionian, changed):
+    path = changed("sum_poll.py", {"min(self.delay + 1, Delay(2))": "self.delay + 1"})
+    status, text = ionian(f"{PLAIN} {path}")
+    assert (status, "not judged for runs that leave the scope of Delay" in text) == (0, True), text
+
+
+def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, changed):
+    edits = {
+        "time_out(self)": "time_out(self, d: Delay)",
+        "self.delay = min(self.delay + 1, Delay(2))": "require(d > self.delay); self.delay = d",
+    }
+    assert "not judged for runs that" in ionian(f"{PLAIN} {changed('sum_poll.py', edits)}")[1]
+
+
+def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):
+    edits = {
+        "import Ordered": "import History, witness, Ordered",
+        "answered: bool": "answered: bool\n    odd: History[bool]",
+        "self.answered = False": "self.answered = False\n        self.odd = False",
+        "def ask(self)": "def ask(self, loud: bool)",
+        "self.asking = True": "self.asking = loud\n        self.odd = not self.odd",
+        "min(self.delay + 1, Delay(2))": "self.delay + 1",
+    }
+    seen = "\n    @witness\n    def has_asked(self) -> bool:\n        return self.odd\n"
+    for more in ("", seen):
+        assert ionian(f"{PLAIN} {changed('sum_poll.py', edits, more)}")[0] == 0
+
+
+def test_bmc_says_that_it_covers_no_deadlocks(judged):
+    assert "not covered: deadlocks" in judged("bmc sum_tries.py --depth 2")[1]
