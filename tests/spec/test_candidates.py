@@ -19,9 +19,9 @@ class OnlyOpenChanges(Candidates):
 @pytest.mark.parametrize(
     "scope",
     [
-        pytest.param(Scope(node=3), marks=pytest.mark.slow),
-        pytest.param(Scope(node=4), marks=pytest.mark.long),
-        pytest.param(Scope(node=3, index=3), marks=pytest.mark.long),
+        pytest.param(Scope(node=3, term=2, index=2), marks=pytest.mark.slow),
+        pytest.param(Scope(node=4, term=2, index=2), marks=pytest.mark.long),
+        pytest.param(Scope(node=3, term=2, index=3), marks=pytest.mark.long),
     ],
     ids=str,
 )
