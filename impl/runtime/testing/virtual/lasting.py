@@ -148,13 +148,17 @@ class _Replicas:
         return self._host(n).applied_index
 
     def is_member(self, n: int) -> bool:
-        return self._replica(n).status().role != "outsider"
+        return self._core(n).is_member
 
     def refusal(self) -> str:
         return "it has not handed over to the connected quorum"
 
     def describe(self) -> list[str]:
-        return [str(self._replica(n).status()) for n in self._running()]
+        return [
+            f"n{core.id} is {core.role.value} in term {core.current_term}: log up to "
+            f"{core.log.last_index}, committed {core.commit_index}, {core.members}"
+            for core in map(self._core, self._running())
+        ]
 
     def _running(self) -> list[int]:
         return [n for n in self.nodes if self.by_id[n].replica is not None]
