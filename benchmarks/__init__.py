@@ -15,7 +15,7 @@ Modules:
 - `implementation.py`: the cores in `impl/`, and linearizability.
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for
   `implementation.py`.
-- `runtime.py`, `replicas.py`: `Replica` in three processes.
+- `runtime.py`, `replicas.py`: `Replica` in three processes. `waiters.py`: what its waiters cost.
 - `serve/`: `ionian serve` beside etcd; its section is in docs/serve.md.
 - `throughput.py`: simulation, refinement and traces.
 - `traces.py`: `trace validate` at a large index, and beside an earlier release.

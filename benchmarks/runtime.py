@@ -1,6 +1,6 @@
 """`python -m benchmarks.runtime [ROW ...] [--quick | --write]`: `Replica` in three processes.
 
-The rows are rate, latency, failover, growth, snapshot, dicts and link; by default all.
+The rows are rate, latency, failover, growth, snapshot, dicts, link and waiters; by default all.
 PySyncObj takes part if it is installed. It runs with and without batches, and the better rate
 counts. The round trip is between two processes with blocking sockets; the fsync follows an append,
 with no other writer. The disk is that of `TMPDIR`.
@@ -8,6 +8,7 @@ with no other writer. The disk is that of `TMPDIR`.
 
 from __future__ import annotations
 
+import asyncio
 import math
 import os
 import socket
@@ -42,6 +43,7 @@ from benchmarks.replicas import (
     Wait,
 )
 from benchmarks.slow_links import SlowLinks
+from benchmarks.waiters import commands_for_each
 
 _PAGE = """\
 ## Replicas
@@ -285,7 +287,17 @@ def link(found: Found) -> None:
     found.aim("it takes at most 2 times its transfer, with no election", ratio, is_met)
 
 
-ROWS = {row.__name__: row for row in (rate, latency, failover, growth, snapshot, dicts, link)}
+def waiters(found: Found) -> None:
+    """The commands for each of 6 waiters, and for each of 60, at one node."""
+    for what, at_queue in (("a turn of a lock", False), ("an item of a queue", True)):
+        few, many = (asyncio.run(commands_for_each(n, at_queue=at_queue)) for n in (6, 60))
+        found.rows.append((f"{what}, with 6 and 60 waiters", f"{few:g} and {many:g} commands"))
+        found.aim(f"{what}: as many commands with 60 waiters as with 6", many / few, many == few)
+
+
+ROWS = {
+    row.__name__: row for row in (rate, latency, failover, growth, snapshot, dicts, link, waiters)
+}
 
 
 def _page(names: Sequence[str], quick: bool) -> tuple[str, bool]:

@@ -57,6 +57,15 @@ class WrongFolder(DiskError):
     """The folder was wiped, or belongs to another node, another cluster or a later release."""
 
 
+class Unreadable(Exception):
+    """Bytes hold a value of a class that is not declared here, or is declared otherwise."""
+
+    def __init__(self, found: str, fix: str = "") -> None:
+        super().__init__(found)
+        self.fix = fix
+        """Empty if other classes are the fix."""
+
+
 REPLACE_IT = "replace this member by one with a new id and an empty folder"
 MEND_IT = f"start it with the same code as the others, or {REPLACE_IT}"
 

@@ -25,6 +25,14 @@ class Move(Struct, frozen=True, array_like=True):
     stamp: int
 
 
+class Reader(Struct, frozen=True, array_like=True):
+    """What a node can read, from one of its lives on."""
+
+    since: int
+    shapes: bytes
+    """Those of its classes. Empty for a release that knows only format 1."""
+
+
 class Lease(Struct, frozen=True):
     """Lets a leader answer reads alone. All nodes need the same values."""
 
@@ -56,6 +64,8 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     lease: Lease | None = None
     level: int = 0
     """Which frames and entries the node knows."""
+    readers: dict[NodeId, Reader] = field(default_factory=dict)
+    """Nodes pass these on and store them, so they also know those of a member that is down."""
 
     @property
     def is_earlier_release(self) -> bool:
@@ -79,6 +89,13 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             if given[node] != self.given[node]:
                 moves[node] = Move(given[node], moves[node].stamp)
         return replace(self, addresses=self.addresses | given, given=given, moves=moves)
+
+    def with_reader(self, node: int, reader: Reader) -> Roster:
+        """This roster with what a node can read, unless that is outdated or no news."""
+        known = self.readers.get(node)
+        if known is not None and (known.since >= reader.since or known.shapes == reader.shapes):
+            return self
+        return replace(self, readers=self.readers | {node: reader})
 
     def moved(self, node: int, address: str, now: int) -> Roster:
         """This roster with a move that outranks all that it knows."""
@@ -129,4 +146,11 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         for node, move in other.moves.items():
             if node not in moves or move.stamp > moves[node].stamp:
                 moves[node] = move
-        return replace(self, folders=folders, addresses=addresses, moves=moves)
+        readers = dict(self.readers)
+        for node, reader in other.readers.items():
+            if node != self.node and (node not in readers or reader.since > readers[node].since):
+                readers[node] = reader
+        merged = replace(self, folders=folders, addresses=addresses, moves=moves, readers=readers)
+        if other.node in other.readers:
+            return merged
+        return merged.with_reader(other.node, Reader(other.life, b""))

@@ -157,13 +157,13 @@ def test_the_release_reads_a_present_folder_and_its_backup_opens_whole(release, 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("by_snapshot", "error"), [(False, "DecodeError"), (True, "ValueError")])
-def test_the_release_stops_before_a_later_version(release, tmp_path, by_snapshot, error):
+@pytest.mark.parametrize("by_snapshot", [False, True])
+def test_the_release_stops_before_a_later_version(release, tmp_path, by_snapshot):
     machine = Store()
     machine.apply_version = 2
     with BlockingReplica(machine, folder=tmp_path / "node", timeout=PATIENCE) as replica:
         replica.submit(write(1), version=2)
         if by_snapshot:
             replica.snapshot()
-    assert error in salvage_with(release, tmp_path / "node", tmp_path / "backup").stderr
+    assert "WrongFolder" in salvage_with(release, tmp_path / "node", tmp_path / "backup").stderr
     assert not (tmp_path / "backup").exists()

@@ -10,7 +10,6 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
-from itertools import count
 from typing import Any, Self
 
 from impl.runtime.checks import check_number, check_seconds
@@ -22,9 +21,9 @@ from impl.runtime.errors import (
     ReplicaError,
     ResultLost,
     Stopped,
+    Unreadable,
 )
 from impl.runtime.machine import clients, entries
-from impl.runtime.machine.declared import Unreadable
 from impl.runtime.machine.values import Codec
 from impl.runtime.network.certificates import TLS
 from impl.runtime.network.endpoints import Endpoints
@@ -46,9 +45,17 @@ class _Call:
     limit: asyncio.Timeout | None = None
     is_in_doubt: bool = False
     """Whether a command was sent to a member that has not refused it."""
+    is_decided: bool = False
     has_ended: bool = False
     waits: bool = False
     problem: str = ""
+
+
+@dataclass(frozen=True)
+class _Session:
+    id: int
+    nonce: int
+    """Each session has its own, since a cluster from a backup gives out the same ids again."""
 
 
 class Client:
@@ -90,14 +97,15 @@ class Client:
         self._process = 0
         self._is_closed = False
         self._calls: dict[_Call, None] = {}
-        self._call_numbers = count()
-        self._nonce = 0
-        self._session = clients.NEW_SESSION
+        self._session: _Session | None = None
         self._registering = asyncio.Lock()
         self._window = asyncio.Semaphore(clients.WINDOW)
         self._numbered: deque[_Call] = deque()
         """The commands from `_oldest` on."""
         self._oldest = 0
+        self._given_up: set[int] = set()
+        """Those of them that have ended, but may still be on their way."""
+        self._has_advanced = asyncio.Event()
 
     async def __aenter__(self) -> Self:
         return self
@@ -120,24 +128,24 @@ class Client:
     ) -> Any:
         """Apply a command once, and return what `apply` returns.
 
-        Calls that overlap are applied in any order. A command with an unknown outcome is never
-        applied after one that was submitted when no earlier call was waiting any more.
+        Calls that overlap are applied in any order. A command that was cancelled or has timed out
+        is never applied after one that was submitted since.
         """
         data = entries.check_size(self._codec.encode(command))
         check_number("version", version)
         async with self._calling(timeout) as call, self._numbering(call) as number:
 
             def request(call_number: int, seconds: float) -> Submit:
-                place = (session, self._nonce, number, self._oldest)
+                place = (session.id, session.nonce, number, self._oldest)
                 return Submit(call_number, seconds, *place, data, version)
 
             while True:
                 session = await self._register(call)
-                answer = await self._insist(call, request, has_effect=True)
+                answer = await self._insist(call, request, number)
                 if answer.outcome != "expired":
                     return self._result(call, answer)
                 if self._session == session:
-                    self._session = clients.NEW_SESSION
+                    self._session = None
                 if call.is_in_doubt:  # else it was never applied, and the next session may do so
                     return self._result(call, answer)
 
@@ -188,7 +196,6 @@ class Client:
             raise Stopped("the client is closed")
         if self._connecting is None:
             self._process = os.getpid()
-            self._nonce = system().random.getrandbits(63)
             self._connecting = asyncio.create_task(self._link.keep_connected())
         elif self._process != os.getpid():  # two processes would number their commands alike
             raise RuntimeError("the client belongs to the parent process; make one after the fork")
@@ -198,43 +205,61 @@ class Client:
     @asynccontextmanager
     async def _numbering(self, call: _Call) -> AsyncIterator[int]:
         await self._window.acquire()
+        number = self._oldest + len(self._numbered)
         self._numbered.append(call)
         try:
-            yield self._oldest + len(self._numbered) - 1
+            yield number
         finally:
             call.has_ended = True
+            if call.is_in_doubt and not call.is_decided:
+                self._given_up.add(number)
             while self._numbered and self._numbered[0].has_ended:
                 self._numbered.popleft()
+                if self._oldest in self._given_up:
+                    self._given_up.remove(self._oldest)
+                    self._has_advanced.set()
                 self._oldest += 1
                 self._window.release()
 
-    async def _register(self, call: _Call) -> int:
+    async def _register(self, call: _Call) -> _Session:
         def request(call_number: int, seconds: float) -> Submit:
             nothing = self._codec.encode(None)
-            return Submit(call_number, seconds, clients.NEW_SESSION, self._nonce, 0, 0, nothing, 1)
+            return Submit(call_number, seconds, clients.NEW_SESSION, nonce, 0, 0, nothing, 1)
 
-        if self._session == clients.NEW_SESSION:
+        if self._session is None:
             async with self._registering:
-                if self._session == clients.NEW_SESSION:
-                    self._session = self._result(call, await self._insist(call, request))
+                if self._session is None:
+                    nonce = system().random.getrandbits(63)
+                    answer = await self._insist(call, request)
+                    self._session = _Session(self._result(call, answer), nonce)
         return self._session
 
     async def _insist(
-        self, call: _Call, request: Callable[[int, float], Submit | Query], has_effect: bool = False
+        self,
+        call: _Call,
+        request: Callable[[int, float], Submit | Query],
+        number: int | None = None,
     ) -> Answer:
-        """Ask until a member decides the call."""
+        """Ask until a member decides the call. A command has a number."""
         while True:
             await self._link.wait_connected()
+            if self._given_up and number is not None and min(self._given_up) < number:
+                # The session refuses all before the oldest command. So once that has passed the
+                # one that was given up, this command shuts it out.
+                self._has_advanced.clear()
+                await self._has_advanced.wait()
+                continue
             seconds = max(call.deadline - system().monotonic(), _PAUSE)
             was_in_doubt = call.is_in_doubt
-            call.is_in_doubt |= has_effect
+            call.is_in_doubt |= number is not None
             call.problem = ""
-            answer = await self._link.ask(request(next(self._call_numbers), seconds))
+            answer = await self._link.ask(request(next(self._link.call_numbers), seconds))
             if answer is None:
                 continue
             if answer.outcome in ("unavailable", "refused", "expired", "invalid"):
                 call.is_in_doubt = was_in_doubt
             if answer.outcome not in ("unavailable", "unknown"):
+                call.is_decided = number is not None and answer.outcome in ("ok", *_ERRORS)
                 return answer
             call.problem = answer.data.decode(errors="replace")
             await asyncio.sleep(_PAUSE)

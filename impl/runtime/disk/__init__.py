@@ -1,6 +1,6 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
-A node that has differed from the majority also has the file `diverged`.
+A node that has differed from the majority also has the file `diverged`, until it is repaired.
 
 The rules:
 

@@ -16,6 +16,7 @@ from impl.raft import Entries, HardState, MemoryStorage, Snapshot, StorageError
 from impl.runtime.disk import records
 from impl.runtime.disk.files import File, Folder
 from impl.runtime.errors import NoDescriptor
+from impl.runtime.formats import AFTER_SECOND_ENTRY, FIRST, SECOND, SECOND_ENTRY
 from impl.runtime.roster import Roster
 from impl.runtime.tasks import logger
 
@@ -70,6 +71,7 @@ class Log:
         self._file: File | None = None
         self._salt = self._end = self._reserved = 0
         self._last_record = b""
+        self._version = self._needed_version = FIRST
         if NAME in folder.names():
             self._read()
 
@@ -77,6 +79,7 @@ class Log:
         path = self.folder.path / NAME
         data = self.folder.read(NAME)
         salt = self._salt = records.read_preamble(data, _KIND, path)
+        self._version = self._needed_version = records.version_in(data)
         offset = records.PREAMBLE_SIZE
         while True:
             size = records.size_of(data[offset : offset + records.HEADER_SIZE], salt, offset)
@@ -116,6 +119,10 @@ class Log:
         """Queue a write. The file of a snapshot must be durable already."""
         if type(write) is Snapshot:  # it replaces all entries
             self._queue = [change for change in self._queue if type(change) is not _Append]
+        elif type(write) is Entries and self._needed_version == FIRST:
+            for entry in write.commands:
+                if SECOND_ENTRY <= entry < AFTER_SECOND_ENTRY:
+                    self._needed_version = SECOND
         self._queue.append(_change(write))
 
     @property
@@ -128,7 +135,8 @@ class Log:
 
     def flush(self) -> None:
         """Make the queue durable, all or nothing. This waits for the disk."""
-        if self._file is None or self._is_compacted() or _SetSnapshot in map(type, self._queue):
+        is_outgrown = self._version < self._needed_version or self._is_compacted()
+        if self._file is None or is_outgrown or _SetSnapshot in map(type, self._queue):
             self._replace_file()
         else:
             self._append(self._file, self._queue)
@@ -183,11 +191,13 @@ class Log:
             if self._file is None:
                 raise
             self._append(self._file, changes)  # the next compaction shortens the file
+            self._version = self._needed_version  # and names its version
             return
         self.close()
         self._file = file
         self._salt = self.folder.system.random.getrandbits(32)
-        data = records.preamble(_KIND, self._salt)
+        self._version = self._needed_version
+        data = records.preamble(_KIND, self._salt, self._version)
         data += records.record(msgpack.encode(changes), self._salt, len(data))
         file.write(data, 0)
         file.publish()

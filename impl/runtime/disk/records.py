@@ -15,8 +15,8 @@ from pathlib import Path
 from zlib import crc32
 
 from impl.runtime.errors import DamagedFile, WrongFolder
+from impl.runtime.formats import FIRST, SECOND
 
-VERSION = 1
 PREAMBLE_SIZE = HEADER_SIZE = 20
 _MARK = b"\xd3REC"
 _END = b"\xa5"
@@ -31,9 +31,9 @@ def damaged(path: Path, offset: int) -> DamagedFile:
     return DamagedFile(f"{path} is damaged at byte {offset} or in the record that begins there")
 
 
-def preamble(kind: bytes, salt: int) -> bytes:
+def preamble(kind: bytes, salt: int, version: int = FIRST) -> bytes:
     """The beginning of a file."""
-    return _sealed(_PREAMBLE.pack(kind, VERSION, salt), 0)
+    return _sealed(_PREAMBLE.pack(kind, version, salt), 0)
 
 
 def read_preamble(data: bytes, kind: bytes, path: Path) -> int:
@@ -42,10 +42,15 @@ def read_preamble(data: bytes, kind: bytes, path: Path) -> int:
     if not fields.startswith(kind) or _sealed(fields, 0) != data[:PREAMBLE_SIZE]:
         raise DamagedFile(f"{path} is damaged at its beginning, or is another kind of file")
     _, version, salt = _PREAMBLE.unpack(fields)
-    if version != VERSION:
+    if version not in (FIRST, SECOND):
         found = f"{path} has format version {version}"
-        raise WrongFolder(f"{found}, but this release reads version {VERSION}; upgrade Ionian")
+        raise WrongFolder(f"{found}, but this release reads up to {SECOND}; upgrade Ionian")
     return int(salt)
+
+
+def version_in(data: bytes) -> int:
+    """The version in the checked beginning of a file."""
+    return int(_PREAMBLE.unpack_from(data)[1])
 
 
 def record(payload: bytes, salt: int, offset: int) -> bytes:

@@ -14,6 +14,7 @@ from pathlib import Path
 from impl.runtime.disk import records
 from impl.runtime.disk.files import File, Folder, Source
 from impl.runtime.errors import DamagedFile, NoDescriptor
+from impl.runtime.formats import FIRST, SECOND, SECOND_SNAPSHOT
 from impl.runtime.system.present import system
 
 BACKUP = "backup"
@@ -50,13 +51,15 @@ class SnapshotWriter:
     def __init__(self, folder: Folder, name: str, label: str = "") -> None:
         self._file = File(folder, name, new=True)
         self._salt = folder.system.random.getrandbits(32)
-        self._head = records.preamble(_KIND, self._salt)
-        self._head += records.record((label or name).encode(), self._salt, len(self._head))
-        self.size = self._synced = len(self._head)
+        self._version = FIRST
+        self._label = records.record((label or name).encode(), self._salt, records.PREAMBLE_SIZE)
+        self.size = self._synced = records.PREAMBLE_SIZE + len(self._label)
 
     def add(self, parts: Iterable[bytes]) -> None:
         """Write parts. An empty one ends the file."""
         for part in parts:
+            if part == SECOND_SNAPSHOT:
+                self._version = SECOND
             record = records.record(part, self._salt, self.size)
             self._file.write(record, self.size)
             self.size += len(record)
@@ -67,7 +70,7 @@ class SnapshotWriter:
     def finish(self) -> None:
         """Make the file durable under its name."""
         self.add([b""])
-        self._file.write(self._head, 0)
+        self._file.write(records.preamble(_KIND, self._salt, self._version) + self._label, 0)
         self._file.publish()
 
     def close(self) -> None:

@@ -15,6 +15,7 @@ from types import GeneratorType
 from typing import Any, TypeAlias
 
 from impl.runtime.machine.long_work import LongWork
+from impl.runtime.machine.reading import READING
 from impl.runtime.machine.sessions import Sessions
 from impl.runtime.system.present import system
 from impl.runtime.tasks import Tasks, in_thread
@@ -22,7 +23,7 @@ from impl.runtime.tasks import Tasks, in_thread
 _SLICE = 0.01
 """Seconds after which the event loop gets its turn."""
 _COMMAND_COST = 64
-"""What a command counts in `applied_bytes`, besides its size."""
+"""What a command counts in `applied_bytes`, besides its size. So does an entry without one."""
 
 Steps: TypeAlias = Iterator[LongWork[Any] | None]
 """Work with pauses. At a `LongWork`, the pause lasts until a thread has run it."""
@@ -53,6 +54,7 @@ class Applier:
         """Whether a thread has the object."""
         self._context = copy_context()
         """Else `apply` would get the context of whoever woke the loop: its `decimal` precision."""
+        self._context.run(READING.set, sessions.reading)
 
     @property
     def applied_index(self) -> int:
@@ -138,7 +140,7 @@ class Applier:
                 yield from self._announcing(steps) if is_watched else steps
                 commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
-                self.applied_bytes += len(item) + _COMMAND_COST * commands
+                self.applied_bytes += len(item) + _COMMAND_COST * (commands or 1)
             else:
                 rest = item()
                 if isinstance(rest, GeneratorType):

@@ -7,21 +7,20 @@ program may be `__main__` in one process and a module in another.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
-from datetime import date, datetime, time, timedelta, timezone, tzinfo
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum, Flag
-from functools import cached_property
-from typing import Any, NamedTuple, get_args, get_type_hints
+from functools import lru_cache, partial
+from typing import Any, NamedTuple, NewType, get_args
 from uuid import UUID
-from zoneinfo import ZoneInfo
+
+from impl.runtime.errors import Unreadable
+from impl.runtime.machine import zones
+from impl.runtime.machine.records import Record
 
 _KINDS = "dataclasses, enums, UUID, datetime, date, time, timedelta and Decimal"
-
-
-class Unreadable(Exception):
-    """Bytes hold a value of a class that is not declared here, or is declared otherwise."""
 
 
 class _Form(NamedTuple):
@@ -29,68 +28,41 @@ class _Form(NamedTuple):
     make: Callable[[Any], object]
 
 
-def _zone_as_plain(zone: tzinfo | None) -> object:
-    if zone is None:
-        return None
-    if type(zone) is timezone:
-        return zone.utcoffset(None) // timedelta(microseconds=1)
-    if type(zone) is ZoneInfo and zone.key is not None:
-        return zone.key
-    raise TypeError(f"cannot replicate the time zone {zone!r}; use a timezone or a ZoneInfo")
+class Bits(NamedTuple):
+    """The form of a `Flag`."""
 
-
-def _zone(plain: int | str | None) -> tzinfo | None:
-    if isinstance(plain, str):
-        return ZoneInfo(plain)
-    return None if plain is None else timezone(timedelta(microseconds=plain))
-
-
-def _moment(kind: type[datetime | time]) -> _Form:
-    return _Form(
-        lambda at: [at.replace(tzinfo=None).isoformat(), at.fold, _zone_as_plain(at.tzinfo)],
-        lambda plain: kind.fromisoformat(plain[0]).replace(fold=plain[1], tzinfo=_zone(plain[2])),
-    )
+    names: list[str]
+    rest: int
+    """The bits that no member has."""
 
 
 _STANDARD: dict[type, _Form] = {
     UUID: _Form(lambda value: value.bytes, lambda plain: UUID(bytes=plain)),
-    datetime: _moment(datetime),
-    time: _moment(time),
     date: _Form(date.isoformat, date.fromisoformat),
     timedelta: _Form(lambda t: [t.days, t.seconds, t.microseconds], lambda p: timedelta(*p)),
     Decimal: _Form(str, Decimal),
 }
 
 
-def _record(kind: Any) -> _Form:
-    """Fields go by name, so a later version of the class may add some that have defaults."""
-    fields = {field.name: field for field in dataclasses.fields(kind)}
-
-    def make(plain: dict[str, object]) -> object:
-        # Not by its constructor: `__post_init__` has run already, and may change values again.
-        record = kind.__new__(kind)
-        for name in plain.keys() - fields.keys():
-            raise ValueError(f"the class has no field {name!a:.80}")
-        for name, field in fields.items():
-            object.__setattr__(record, name, plain[name] if name in plain else _default(field))
-        return record
-
-    def as_plain(record: object) -> object:
-        for name in getattr(record, "__dict__", {}).keys() - fields.keys():
-            if name != "__orig_class__" and type(getattr(kind, name, None)) is not cached_property:
-                lost = f"cannot replicate {kind.__name__}.{name}, which is no field"
-                raise TypeError(f"{lost}; declare it with field(init=False)")
-        return {name: getattr(record, name) for name in fields}
-
-    return _Form(as_plain, make)
+@lru_cache(maxsize=1024, typed=True)
+def bits_of(flag: Flag) -> Bits:
+    """Single members come first, since one like ALL means more when the class has grown."""
+    names = []
+    rest = flag.value
+    for member in sorted(type(flag).__members__.values(), key=lambda m: m.value.bit_count()):
+        if member.value > 0 and member.value & rest == member.value:
+            names.append(str(member.name))
+            rest ^= member.value
+    return Bits(names, rest)
 
 
-def _default(field: dataclasses.Field[object]) -> object:
-    if field.default is not dataclasses.MISSING:
-        return field.default
-    if field.default_factory in (list, dict, set):  # another factory may differ between nodes
-        return field.default_factory()
-    raise ValueError(f"the new field {field.name} needs a fixed default")
+def _flag(kind: type[Flag], plain: Bits | int) -> Flag:
+    if isinstance(plain, int):  # from release 0.3.0
+        return kind(plain)
+    number = plain.rest
+    for name in plain.names:
+        number |= kind[name]._value_
+    return kind(number)
 
 
 def _member_name(member: Enum) -> str:
@@ -99,36 +71,52 @@ def _member_name(member: Enum) -> str:
     return member.name
 
 
-def _form_of(kind: type) -> _Form | None:
-    if issubclass(kind, Flag):
-        return _Form(lambda member: member.value, kind)
-    if issubclass(kind, Enum):
-        return _Form(_member_name, kind.__members__.__getitem__)
-    return _record(kind) if dataclasses.is_dataclass(kind) else _STANDARD.get(kind)
-
-
 class Declared:
-    """Some classes, and those that the annotations of their fields name. Raises TypeError."""
+    """Some classes, and those that the annotations of their fields name. Raises TypeError.
 
-    def __init__(self, types: Iterable[object]) -> None:
+    With `is_for_log`, a missing time zone gets a stand-in: it is too late to refuse such a value.
+    """
+
+    def __init__(self, types: Iterable[object], *, is_for_log: bool = False) -> None:
         self.forms: dict[type, _Form] = {}
-        self.records: set[type] = set()
+        self.records: dict[type, Record] = {}
         """The dataclasses. Their form is a dict, which may be large."""
         self._by_name: dict[str, type] = {}
+        self._stand_ins: dict[str, zones.MissingZone] | None = {} if is_for_log else None
+        self._aliases: list[object] = []
         for annotation in types:
             self._add(annotation, is_given=True)
 
     def _add(self, annotation: object, is_given: bool) -> None:
         for argument in get_args(annotation):
             self._add(argument, is_given=False)
-        kind = getattr(annotation, "__origin__", annotation)
-        if not isinstance(kind, type):
+        kind: Any = getattr(annotation, "__origin__", annotation)
+        if isinstance(kind, NewType):
+            self._add(kind.__supertype__, is_given)
+        elif type(kind).__name__ == "TypeAliasType":
+            if kind not in self._aliases:  # it may name itself
+                self._aliases.append(kind)
+                with suppress(NameError):
+                    self._add(kind.__value__, is_given)
+        elif not isinstance(kind, type):
             if is_given and not get_args(annotation):
                 raise TypeError(f"cannot declare {annotation!r}; name classes")
-        elif (form := _form_of(kind)) is not None:
+        elif (form := self._form_of(kind)) is not None:
             self._add_class(kind, form)
         elif is_given and kind.__module__ != "builtins":
             raise TypeError(f"cannot declare {kind.__name__}; a replica takes {_KINDS}")
+
+    def _form_of(self, kind: type) -> _Form | None:
+        if issubclass(kind, Flag):
+            return _Form(bits_of, partial(_flag, kind))
+        if issubclass(kind, Enum):
+            return _Form(_member_name, kind.__members__.__getitem__)
+        if dataclasses.is_dataclass(kind):
+            record = self.records.setdefault(kind, Record(kind))
+            return _Form(record.plain, record.make)
+        if kind is datetime or kind is time:
+            return _Form(zones.as_plain, partial(zones.from_plain, kind, self._stand_ins))
+        return _STANDARD.get(kind)
 
     def _add_class(self, kind: type, form: _Form) -> None:
         if kind in self.forms:
@@ -136,11 +124,14 @@ class Declared:
         if self._by_name.setdefault(kind.__name__, kind) is not kind:
             raise TypeError(f"two declared classes are named {kind.__name__}; rename one")
         self.forms[kind] = form
-        if dataclasses.is_dataclass(kind):
-            self.records.add(kind)
-            with suppress(NameError):  # as for a class within a function; the user names the rest
-                for annotation in get_type_hints(kind).values():
-                    self._add(annotation, is_given=False)
+        if kind in self.records:
+            for annotation in self.records[kind].annotations():
+                self._add(annotation, is_given=False)
+
+    def fields_of(self, name: str) -> Collection[str]:
+        """The fields of the dataclass with this name, if there is one."""
+        record = self.records.get(self._by_name.get(name, object))
+        return () if record is None else record.fields
 
     def make(self, name: str, plain: object) -> object:
         """The value with this form. Raises Unreadable."""

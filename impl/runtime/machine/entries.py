@@ -2,7 +2,8 @@
 
 An entry without a version has the form that the first release reads. Commands with a later
 `apply_version`, with declared types, or from clients need a version. Such an entry has a form that
-the first release cannot read, so it stops before the entry.
+the first release cannot read, so it stops before the entry. In format 2, the version has its
+highest bit set.
 """
 
 from __future__ import annotations
@@ -10,11 +11,16 @@ from __future__ import annotations
 from zlib import crc32
 
 from msgspec import Raw, Struct, msgpack
+from msgspec.structs import astuple
+
+from impl.runtime.formats import FIRST, SECOND
 
 MAX_COMMAND = 4 << 20
 UNVERSIONED = 0
 _VERSIONED = b"\xc1"
 """No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
+_IS_SECOND = 1 << 63
+UNSTATED = 0
 
 
 class Head(Struct, array_like=True):
@@ -31,6 +37,10 @@ class Batch(Head):
     """An entry of the log."""
 
     commands: list[bytes]
+    forms: int = UNSTATED
+    """The format in which its results are compared. Earlier releases overlook the rest."""
+    baseline: dict[str, bytes] | None = None
+    """What its writer adds to the baseline of those forms."""
 
 
 class _Unread(Head):
@@ -49,15 +59,17 @@ def check_size(command: bytes) -> bytes:
     return command
 
 
-def encode_batch(batch: Batch, version: int) -> bytes:
+def encode_batch(batch: Batch, version: int, entry_format: int = FIRST) -> bytes:
     """The entry for a batch whose commands need this version of `apply`."""
-    data = msgpack.encode(batch)
+    data = msgpack.encode(astuple(batch)[:-2] if batch.forms == UNSTATED else batch)
+    if entry_format == SECOND:
+        version = max(version, 1) | _IS_SECOND
     return data if version == UNVERSIONED else _VERSIONED + version.to_bytes(8) + data
 
 
 def version_in(entry: bytes) -> int:
     """The version that an entry needs."""
-    return int.from_bytes(entry[1:9]) if entry[:1] == _VERSIONED else UNVERSIONED
+    return int.from_bytes(entry[1:9]) & ~_IS_SECOND if entry[:1] == _VERSIONED else UNVERSIONED
 
 
 def decode_batch(entry: bytes) -> Batch:

@@ -9,6 +9,7 @@ The first byte of a part says what the rest is:
     I   some of its items               )   nothing: the value ends
     +   the first bytes of the next part's rest
     R   the name of a dataclass; the dict of its fields follows
+    D   as V: the name of a field that has its default, which a reader may lack
 
 Between `(` and `)`, a value is one item. The items of a dict are its keys and values in turn.
 """
@@ -61,8 +62,7 @@ def _pieces(value: Any, room: int, codec: Codec) -> Iterator[_Piece]:
         yield _Piece(b"V", codec.encode(value, room))
         return
     if kind in codec.declared.records:
-        yield _Piece(b"R", codec.encode(kind.__name__))
-        yield from _pieces(codec.declared.forms[kind].plain(value), room, codec)
+        yield from _pieces_of_record(value, room - 1, codec)
         return
     yield _Piece(b"(", codec.encode(kind()))
     if isinstance(value, str | bytes):
@@ -73,6 +73,19 @@ def _pieces(value: Any, room: int, codec: Codec) -> Iterator[_Piece]:
         rest = chain.from_iterable(value.items()) if kind is dict else iter(value)
         while items := list(islice(rest, _AT_ONCE)):
             yield from _runs(items, room - 1, codec)
+    yield _Piece(b")", codec.encode(None))
+
+
+def _pieces_of_record(value: object, room: int, codec: Codec) -> Iterator[_Piece]:
+    record = codec.declared.records[type(value)]
+    fields = record.plain(value)
+    defaults = record.take_defaults(fields)
+    yield _Piece(b"R", codec.encode(type(value).__name__))
+    yield _Piece(b"(", codec.encode({}))
+    yield from _runs([*chain.from_iterable(fields.items())], room, codec)
+    for name, default in defaults.items():
+        yield _Piece(b"D", codec.encode(name))
+        yield _Piece(b"V", codec.encode(default, room))
     yield _Piece(b")", codec.encode(None))
 
 
@@ -98,7 +111,10 @@ def is_small(value: Any, limit: int, codec: Codec) -> bool:
     if kind in SCALARS:
         return length_hint(value) <= limit
     if kind not in _CONTAINERS:
-        return _size([value], limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
+        record = codec.declared.records.get(kind)
+        if record is None:
+            return True
+        value, kind = record.plain(value), dict
     limit -= _ITEM_BYTES * len(value)  # most results have only this level
     if limit < 0:
         return False
@@ -169,16 +185,18 @@ def _whole(parts: Iterable[bytes]) -> Iterator[_Piece]:
             data = []
 
 
-def _read_runs(pieces: Iterator[_Piece], codec: Codec) -> Iterator[list[object]]:
+def _read_runs(pieces: Iterator[_Piece], codec: Codec, record: str = "") -> Iterator[list[object]]:
     """The items up to the end of the present value. Other threads can run between two runs."""
     for piece in pieces:
         value = codec.decode(piece.data)
         if piece.kind == b")":
             return
         if piece.kind == b"(":
-            yield [_filled(value, chain.from_iterable(_read_runs(pieces, codec)))]
+            yield [_filled(value, chain.from_iterable(_read_runs(pieces, codec, record)))]
+        elif piece.kind == b"D" and value not in codec.declared.fields_of(record):
+            next(pieces)
         elif piece.kind == b"R":
-            (fields,) = next(_read_runs(pieces, codec))
+            (fields,) = next(_read_runs(pieces, codec, value))
             yield [codec.declared.make(value, fields)]
         else:
             yield value if piece.kind == b"I" else [value]

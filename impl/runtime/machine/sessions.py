@@ -15,15 +15,17 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any, Protocol
 
-from impl.runtime.errors import MEND_IT, CommandFailed, Diverged, Outdated, ReplicaError, ResultLost
+from impl.runtime.errors import CommandFailed, Outdated, ReplicaError, ResultLost, Unreadable
+from impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
 from impl.runtime.machine import clients, entries, outcomes, parts, values
 from impl.runtime.machine.clients import Clients, Ticket
-from impl.runtime.machine.declared import Unreadable
 from impl.runtime.machine.digests import Digests, Mark
 from impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from impl.runtime.machine.long_work import Copy, LongWork, state_of
+from impl.runtime.machine.reading import Reading
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""
@@ -138,7 +140,8 @@ class Sessions:
         skip: Collection[str] = (),
     ) -> None:
         self.machine = machine
-        self.codec = values.codec_of(machine)
+        self.reading = Reading(machine)
+        self.codec = self.reading.codec
         self.digests = Digests(0, 0, [0])
         """Its last index is that of the last applied entry."""
         self.failures: deque[Raised] = deque(maxlen=1024)
@@ -147,7 +150,9 @@ class Sessions:
         self.version_in_use = UNVERSIONED
         """The highest version of all applied commands."""
         self.version = version_of(machine)
-        self._verdict = verdict
+        self.verdict = verdict
+        self.differs_again = False
+        """Whether this life has had another digest than the verdict, too."""
         self._node = node
         self._life = life
         self._answer = answer
@@ -157,13 +162,15 @@ class Sessions:
         self._clients = Clients()
 
     def apply_entry(self, entry: bytes) -> Iterator[LongWork[object] | None]:
-        """Apply the next entry of the log. Raises Outdated before it, or Diverged after it."""
+        """Apply the next entry of the log. Raises Outdated before it."""
         if not entry:
             self._record(0)
             return iter(())
         self._entry = entry
         if version := entries.version_in(entry):
             self._use(version, f"index {self.digests.last.index + 1}")
+            if entry >= SECOND_ENTRY:
+                self.reading.format = SECOND
         return self.apply(decode_batch(entry))
 
     def apply(self, batch: Batch) -> Iterator[LongWork[object] | None]:
@@ -178,7 +185,8 @@ class Sessions:
         index = self.digests.last.index + 1
         is_own = (batch.node, batch.life) == (self._node, self._life)
         is_skipped = bool(self._skip) and entries.name(index, self._entry) in self._skip
-        decode = self.codec.decode
+        self.reading.begin(batch)
+        decode = (self.codec if batch.forms else self.reading.earlier_codec).decode
         done = _Done([], [], [])
         results, kept, forms = done.results, done.kept, done.forms
         session.kept[batch.number] = kept
@@ -204,7 +212,7 @@ class Sessions:
                     kept.append(result)
                     forms.append(result)
                 else:
-                    self._note_result(result, is_own, done)
+                    self._note_result(result, index, is_own, done)
             if ticket is not None:
                 self._clients.keep(ticket, kept[-1])
             yield None
@@ -220,12 +228,15 @@ class Sessions:
             done.add(self._result(known.kept), known.kept, ["client"])
         return known is None
 
-    def _note_result(self, result: object, is_own: bool, done: _Done) -> None:
+    def _note_result(self, result: object, index: int, is_own: bool, done: _Done) -> None:
         if type(result) is bytes and len(result) <= MAX_KEPT_RESULT:  # the same, in fewer steps
             done.add(result, values.encode_unchecked(result), result)
             return
         data = _kept(result, self.codec)
-        form = outcomes.of_result(result)
+        try:
+            form = self.reading.form_of(result, index)
+        except Unreadable as error:
+            raise self._outdated(f"index {index}", error) from None
         if is_own and type(result) not in values.SCALARS:
             result = self.codec.decode(data) if data else copied(result)
         done.add(result, data, form)
@@ -253,17 +264,14 @@ class Sessions:
 
     def _outdated(self, place: str, error: Unreadable) -> Outdated:
         fix = f"declare it in {type(self.machine).__name__}.replicated_types as the writer did"
-        return Outdated(f"{place} holds {error}; {fix}")
+        return Outdated(f"{place} holds {error}; {error.fix or fix}")
 
     def _record(self, checksum: int) -> None:
         self.digests.add(checksum)
         own = self.digests.last
-        verdict = self._verdict
-        if verdict is None or (verdict.origin, verdict.index) != (own.origin, own.index):
-            return
-        if verdict.digest != own.digest:
-            again = f"differs from the majority at index {own.index} again"
-            raise Diverged(f"node {self._node} {again}; {MEND_IT}")
+        verdict = self.verdict
+        if verdict is not None and (verdict.origin, verdict.index) == (own.origin, own.index):
+            self.differs_again = verdict.digest != own.digest
 
     def _use(self, version: int, place: str) -> None:
         if version > self.version:
@@ -297,15 +305,22 @@ class Sessions:
     def _parts(self, sessions: object, of_clients: Clients) -> Parts:
         snapshot = self.machine.snapshot()
         whole = [sessions, state_of(snapshot)]
-        if self.version_in_use != UNVERSIONED:
+        head = [SECOND_SNAPSHOT] if self.reading.format == SECOND else []
+        if head or self.version_in_use != UNVERSIONED:
             whole += [self.version_in_use, of_clients.snapshot()]
-        return Parts(parts.split(whole, self.codec), type(snapshot) is Copy)
+        if head:
+            whole.append(self.reading.named_forms.baseline)
+        return Parts(chain(head, parts.split(whole, self.codec)), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
         """Take the state and the sessions from the parts of the snapshot at an index."""
         place = f"the snapshot at index {index}"
+        body = iter(snapshot)
+        codec = self.codec
+        if (head := next(body)) != SECOND_SNAPSHOT:
+            body, codec = chain([head], body), self.reading.earlier_codec
         try:
-            sessions, state, *rest = parts.join(snapshot, self.codec)
+            sessions, state, *rest = parts.join(body, codec)
         except Unreadable as error:
             raise self._outdated(place, error) from None
         self._clients = Clients()
@@ -313,6 +328,7 @@ class Sessions:
             self._use(rest[0], place)
         if len(rest) > 1:
             self._clients.restore(rest[1])
+        self.reading.restore(rest[2] if head == SECOND_SNAPSHOT else None)
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
         if mark.index != index:  # an earlier release has carried it over from an older snapshot
             mark = Mark(index, index, 0)
@@ -339,7 +355,10 @@ class Sessions:
         if kept == b"":
             why = "this node caught up by a snapshot, which holds only small and plain results"
             return Failure(ResultLost(f"the command was applied, but {why}"))
-        return self.codec.decode(kept) if isinstance(kept, bytes) else kept
+        try:
+            return self.codec.decode(kept) if isinstance(kept, bytes) else kept
+        except Unreadable as error:
+            return Failure(ResultLost(f"the command was applied, but its result holds {error}"))
 
 
 def copied(result: object) -> object:

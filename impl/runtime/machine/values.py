@@ -2,7 +2,14 @@
 
 MessagePack alone would turn a set into a list. A node would then differ from the others, but only
 after it has restored a snapshot. So tuples, sets and large integers are extensions 1 to 4, and
-the values of declared classes are extension 5.
+the values of declared classes are extension 5: the name of the class, and the value's form.
+
+Two forms say more than release 0.3.0 wrote, in ways that it overlooks. So members, clients and
+workers of both releases share one encoding:
+
+- The fields that have their default come last, and the first of them has its key twice. A reader
+  whose class lacks such a field leaves it out. They are written at all since defaults may change.
+- A `Flag` is the map `{class: names of members, number: other bits}`. That release reads the keys.
 """
 
 from __future__ import annotations
@@ -11,9 +18,10 @@ from collections.abc import Callable, Hashable, Iterable
 from functools import lru_cache
 from typing import Any
 
-from msgspec import msgpack
+from msgspec import Raw, ValidationError, msgpack
 
-from impl.runtime.machine.declared import Declared, Unreadable
+from impl.runtime.errors import Unreadable
+from impl.runtime.machine.declared import Bits, Declared
 
 MAX_DEPTH = 64
 """For commands. Far below Python's limit, so that every node can decode what one has encoded."""
@@ -25,6 +33,7 @@ _CODES: dict[type, int] = {tuple: 1, set: 2, frozenset: 3}
 _TYPES = {code: kind for kind, code in _CODES.items()}
 _LARGE_INT = 4
 _DECLARED = 5
+_MAP_OF_TWO = 0x82
 
 
 class UndeclaredType(TypeError):
@@ -40,15 +49,31 @@ class _Extension:
         self.value = msgpack.Ext(code, data)
 
 
+class _Key:
+    """The name of a field. A dict can have it twice."""
+
+    __slots__ = ("value",)
+
+    def __init__(self, value: str) -> None:
+        self.value = value
+
+
+_split_record = msgpack.Decoder(tuple[str, dict[_Key, Raw]], dec_hook=lambda _, k: _Key(k)).decode
 encode_unchecked = msgpack.Encoder(enc_hook=lambda extension: extension.value).encode
 """Only for lists, dicts and scalars. Raises OverflowError at a large integer."""
 
 
 class Codec:
-    """Encodes plain values, and those of the declared types. Raises TypeError for a wrong type."""
+    """Encodes plain values, and those of the declared types. Raises TypeError for a wrong type.
 
-    def __init__(self, types: Iterable[object] = ()) -> None:
-        self.declared = Declared(types)
+    With `is_terse`, it leaves defaults out, since release 0.3.0 stops at any unknown field.
+    """
+
+    def __init__(self, types: Iterable[object] | Declared = (), *, is_terse: bool = False) -> None:
+        self.declared = types if isinstance(types, Declared) else Declared(types)
+        self._is_terse = is_terse
+        self._flag = lru_cache(1024)(lambda data: self._made(self.decode(data)))
+        self._decode_carefully = msgpack.Decoder(ext_hook=self._extended_carefully).decode
         self.decode: Callable[[bytes | memoryview], Any]
         self.decode = msgpack.Decoder(ext_hook=self._extended).decode
 
@@ -89,11 +114,28 @@ class Codec:
                 return value
             return {prepared(k, plain, room): prepared(v, plain, room) for k, v in value.items()}
         if kind is not list and kind not in _CODES:
-            form = prepared(self._form(value), plain, room + 1)
-            return _Extension(_DECLARED, encode_unchecked([kind.__name__, form]))
+            return _Extension(_DECLARED, encode_unchecked(self._named(value, plain, room)))
         if not plain.issuperset(map(type, value)):
             value = [prepared(item, plain, room) for item in value]
         return value if kind is list else _Extension(_CODES[kind], encode_unchecked(value))
+
+    def _named(self, value: Any, plain: frozenset[type], room: int) -> object:
+        kind = type(value)
+        record = self.declared.records.get(kind)
+        if record is None:
+            form = self._form(value)
+            if type(form) is Bits:
+                pairs = {kind.__name__: form.names, value._value_: form.rest}
+                return pairs if plain is SCALARS else self._prepared(pairs, plain, 2)
+            return [kind.__name__, self._prepared(form, plain, room + 1)]
+        fields: dict[Any, object] = record.plain(value)
+        if record.defaults and (defaults := record.take_defaults(fields)) and not self._is_terse:
+            fields[_Key(next(iter(defaults)))] = None
+            fields |= defaults
+        for name, item in fields.items():
+            if type(item) not in plain:
+                fields[name] = self._prepared(item, plain, room)
+        return [kind.__name__, fields]
 
     def _form(self, value: object) -> object:
         form = self.declared.forms.get(type(value))
@@ -106,9 +148,39 @@ class Codec:
     def _extended(self, code: int, data: memoryview) -> object:
         if code == _LARGE_INT:
             return int.from_bytes(data, signed=True)
-        if code == _DECLARED:
+        if code != _DECLARED:
+            return _TYPES[code](self.decode(data))
+        try:
+            if data[0] == _MAP_OF_TWO:
+                return self._flag(bytes(data))
             return self.declared.make(*self.decode(data))
-        return _TYPES[code](self.decode(data))
+        except Unreadable:  # rare, so only now look at each field
+            pass
+        return self._extended_carefully(code, data)
+
+    def _made(self, named: Any) -> object:
+        name, form = named
+        return self.declared.make(name, Bits(*named.values()) if type(named) is dict else form)
+
+    def _extended_carefully(self, code: int, data: memoryview) -> object:
+        """The same, but without the unknown fields that have their default."""
+        decode = self._decode_carefully
+        if code != _DECLARED:
+            return _TYPES[code](decode(data)) if code in _TYPES else self._extended(code, data)
+        try:
+            name, pairs = _split_record(data)
+        except ValidationError:
+            return self._made(decode(data))
+        known = self.declared.fields_of(name)
+        fields: dict[str, object] = {}
+        is_default = False
+        for key, item in pairs.items():
+            if key.value in fields:
+                is_default = True
+                del fields[key.value]
+            if key.value in known or not is_default:
+                fields[key.value] = decode(item)
+        return self.declared.make(name, fields)
 
 
 PLAIN = Codec()

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from msgspec.structs import replace
+
 from impl.raft import Raft
 from impl.runtime.errors import REPLACE_IT, WrongFolder
-from impl.runtime.network.connection import BadPeer
+from impl.runtime.network.connection import MAX_GREETING, BadPeer
 from impl.runtime.network.frames import Greeting
 from impl.runtime.roster import Roster
 
@@ -36,7 +38,17 @@ class Admission:
 
     def greeting(self, receiver: int, for_snapshot: bool = False) -> Greeting:
         """What this node says first."""
-        return Greeting(self.roster, receiver, self._node.log.last_index > 0, for_snapshot)
+        return Greeting(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
+
+    def _shortened(self) -> Roster:
+        """The roster with as many readers as fit: this node, then the members, then the rest."""
+        known = self.roster.readers
+        readers = {}
+        room = MAX_GREETING // 2
+        for node in dict.fromkeys([self.roster.node, *self._node.members.nodes, *known]):
+            if node in known and (room := room - len(known[node].shapes)) >= 0:
+                readers[node] = known[node]
+        return replace(self.roster, readers=readers)
 
     def update(self, roster: Roster) -> None:
         """Take a roster that may be new."""

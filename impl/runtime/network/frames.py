@@ -89,6 +89,10 @@ class Report(_Frame, tag=8):
     """The sender waits for the receiver's digests up to this index."""
 
 
+class Appeal(Report, tag=28):
+    """The report of a node that differs from an earlier majority again. It is no vote."""
+
+
 class Ping(_Frame, tag=9):
     """Asks for a Pong. This frame and the next six are unknown to earlier releases."""
 
@@ -151,7 +155,7 @@ class Submit(_Frame, tag=33):
 
 
 class Query(_Frame, tag=34):
-    """A client's question for the object's `query`."""
+    """A client's question for the object's `query`. An empty one only tests the member."""
 
     call: int
     timeout: _Seconds
@@ -235,7 +239,7 @@ class _TimeoutNow(_Frame, tag=23):
 
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
-_Operation: TypeAlias = Change | HandOver | LogLost | Report | Inquiry | Receipt
+_Operation: TypeAlias = Change | HandOver | LogLost | Report | Appeal | Inquiry | Receipt
 _Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
 _Connecting: TypeAlias = Greeting | Description | Ping | Pong
 _Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer

@@ -1,5 +1,7 @@
 """Ready objects. Users import them from `ionian.objects`.
 
 - `store.py`: `Objects`, which a replica holds. `handles.py`: `Dict`, `Queue` and `Lock`.
-- `access.py`: the same calls for a replica and for a client. `claiming.py`: claims that expire.
+- `lines.py`: the claims and the waiters of one lock or queue, within the store.
+- `access.py`: the same calls for a replica and for a client.
+- `claiming.py`: takes, keeps and withdraws a claim. `guard.py`: ends the block of a lost one.
 """

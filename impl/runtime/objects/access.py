@@ -2,14 +2,26 @@
 
 from __future__ import annotations
 
-from typing import Any, TypeAlias
+import asyncio
+from collections.abc import Coroutine
+from typing import Any, TypeAlias, TypeVar
+from weakref import WeakKeyDictionary
 
 from impl.runtime.client.client import Client
+from impl.runtime.machine import values
 from impl.runtime.objects.store import Objects
+from impl.runtime.replica import calls
 from impl.runtime.replica.replica import Replica
+
+T = TypeVar("T")
 
 Home: TypeAlias = Replica[Objects] | Client
 _BLOCKING = "for a blocking one, make and use the object within its method `run`"
+_MOST_OWNERS = 4096
+_owners = WeakKeyDictionary[Home, dict[tuple[str, int], bytes]]()
+"""Those of the latest locks that each home has taken, by name and token."""
+_background: set[asyncio.Task[Any]] = set()
+"""The event loop keeps only weak references to its tasks."""
 
 
 class Access:
@@ -28,6 +40,12 @@ class Access:
         """Submit a command."""
         return await self._home.submit(command, timeout=timeout)
 
+    async def do_newer(self, *command: object, timeout: float) -> Any:
+        """Submit a command that needs format 2, which the entries of plain commands avoid."""
+        if isinstance(self._home, Client):
+            return await self._home.submit(command, timeout=timeout)
+        return await calls.submit(self._home._running(), values.encode(command), timeout, 1)
+
     async def ask(self, *question: object, timeout: float | None = None) -> Any:
         """Read."""
         if isinstance(self._home, Client):
@@ -39,3 +57,21 @@ class Access:
         if isinstance(self._home, Client):
             return await self._home.wait_for(question, timeout=timeout)
         return await self._home.wait_for(lambda objects: objects.query(question), timeout=timeout)
+
+    def in_background(self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:
+        """Begin calls that outlive their caller. They must end when the home is closed."""
+        task = asyncio.create_task(work)
+        _background.add(task)
+        task.add_done_callback(_background.discard)
+        return task
+
+    def note_owner(self, name: str, token: int, owner: bytes) -> None:
+        """Remember a lock's owner for all handles at this home."""
+        owners = _owners.setdefault(self._home, {})
+        owners[name, token] = owner
+        if len(owners) > _MOST_OWNERS:
+            del owners[next(iter(owners))]
+
+    def owner_of(self, name: str, token: int) -> bytes | None:
+        """None if the token comes from elsewhere."""
+        return _owners.get(self._home, {}).get((name, token))

@@ -1,18 +1,23 @@
-"""Takes a claim on a lock or on an item, and keeps it while a block runs."""
+"""Takes a claim on a lock or on an item, and keeps it while a block runs.
+
+The caller chooses a random owner before it sends anything. So it can withdraw a claim whose answer
+it never got, and no cluster from a backup can mistake another claim for this one.
+"""
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass
+from typing import Any
 
 from impl.runtime.checks import check_seconds
-from impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown, Stopped
+from impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
 from impl.runtime.objects.access import Access
 from impl.runtime.objects.guard import Guard
-from impl.runtime.objects.store import LOCK, Chance
+from impl.runtime.objects.lines import NOBODY, Turn
+from impl.runtime.objects.store import LOCK, QUEUE, Chance, Ending
 from impl.runtime.system.present import system
 
 _RENEWALS = 4
@@ -20,124 +25,237 @@ _RENEWALS = 4
 _PAUSE = 0.05
 _GRACE = 1.0
 """Seconds that a call to the cluster may last beyond the caller's timeout, which may be 0."""
+_SECOND_LOOK = 0.5
+"""Seconds before a waiter passes others. If the cluster was away, they now get their chance."""
 
 
-@dataclass(frozen=True)
+def check_period(seconds: float) -> float:
+    """Refuse all but a finite and positive time."""
+    if math.isinf(check_seconds("seconds", seconds)):
+        raise ValueError("seconds must be finite, since a claim of a dead process must expire")
+    return float(seconds)
+
+
 class Claim:
-    """A claim that was just taken."""
-
-    token: int
-    sent_at: float
-    """When its command left. No member's clock began earlier."""
-
-
-class Claims:
-    """Those on one lock or queue. Each lasts `seconds` from its last renewal."""
+    """One caller's claim, from its place in line on. It lasts `seconds` from its last renewal."""
 
     def __init__(self, access: Access, kind: str, name: str, seconds: float) -> None:
-        if math.isinf(check_seconds("seconds", seconds)):
-            raise ValueError("seconds must be finite, since a claim of a dead process must expire")
+        self.owner = system().random.randbytes(16)
+        self.token = 0
+        self.item = b""
+        self.is_owned = True
+        """False if it was taken while a member ran release 0.3.0. Only its token names it then."""
         self._access = access
         self._place = (kind, name)
-        self._seconds = float(seconds)
+        self._seconds = check_period(seconds)
+        self._deadline = math.inf
+        self._sent_at = 0.0
+        """When its last command left. No member's clock began earlier."""
+        self._number = 0
+        """Its number in line, once it has waited."""
+        self._is_sent = False
+        self._taking_unowned: asyncio.Task[Any] | None = None
 
-    async def take(self, timeout: float) -> Claim:
+    # --- Taking
+
+    async def take(self, timeout: float) -> None:
         """Wait for a free or an expired one. With a timeout of 0, this tries once."""
         if timeout != 0:
             check_seconds("timeout", timeout)
-        now = system().monotonic
-        deadline = now() + timeout
-        while True:
-            patience = max(deadline - now(), 0) + _GRACE
-            chance = Chance(*await self._access.ask("chance", *self._place, timeout=patience))
-            if chance.is_free or chance.seconds_left <= 0:
-                if claim := await self._try(chance, deadline):
-                    return claim
-            elif (left := min(chance.seconds_left, deadline - now())) > 0:
-                await self._wait(chance, left)
-                continue
-            if now() >= deadline:
-                kind, name = self._place
-                state = "is held" if kind == LOCK else "is empty"
-                raise NotApplied(f"timed out: the {kind} {name!r} {state}")
-
-    async def _try(self, chance: Chance, deadline: float) -> Claim | None:
-        command: tuple[object, ...] = ("claim", *self._place, self._seconds)
-        if chance.seconds_left <= 0:
-            command = ("replace", *self._place, self._seconds, chance.token, chance.renewals)
-        timeout = max(deadline - system().monotonic(), 0) + _GRACE
-        sent_at = system().uptime()
-        token = await self._access.do(*command, timeout=timeout)
-        # If the answer was slow, as across an election, too little of the time is left.
-        while token and system().uptime() - sent_at > self._seconds / 2:
-            sent_at = system().uptime()
-            if not await self._access.do("renew", *self._place, token, timeout=timeout):
-                return None
-            if system().uptime() - sent_at > self._seconds / 2 and system().monotonic() > deadline:
-                raise NotApplied(f"the cluster is too slow for a claim of {self._seconds:g} s")
-        return Claim(token, sent_at) if token else None
-
-    async def _wait(self, chance: Chance, seconds: float) -> None:
-        question = ("is_free_or_newer", *self._place, chance.last_token)
+        self._deadline = system().monotonic() + timeout
         try:
-            await self._access.wait_for(*question, timeout=seconds)
+            while not await self._try():
+                if self._left() <= 0:
+                    raise self._timed_out()
+        except (Exception, asyncio.CancelledError) as error:
+            if self._is_sent:
+                await self._end("unused", min(_GRACE, self._left() + _GRACE))
+            if isinstance(error, OutcomeUnknown):
+                raise NotApplied(f"the claim got no answer, and is withdrawn ({error})") from error
+            raise
+
+    def _left(self) -> float:
+        return self._deadline - system().monotonic()
+
+    def _patience(self) -> float:
+        return max(self._left() + _GRACE, _PAUSE)
+
+    async def _ask(self, question: str, *arguments: object) -> Any:
+        return await self._access.ask(question, *self._place, *arguments, timeout=self._patience())
+
+    async def _wait_for(self, question: str, argument: object, seconds: float) -> Any:
+        """The first true answer; None after the seconds, or at the deadline."""
+        seconds = min(seconds, self._left())
+        if seconds <= 0:
+            return None
+        try:
+            return await self._access.wait_for(question, *self._place, argument, timeout=seconds)
         except Stopped:
             raise
         except NotApplied:
-            await asyncio.sleep(min(seconds, _PAUSE))
+            await asyncio.sleep(min(self._left(), _PAUSE))
+            return None
 
-    async def renew(self, token: int, timeout: float | None = None) -> bool:
-        """Begin its time anew. False if it has ended."""
-        return bool(await self._access.do("renew", *self._place, token, timeout=timeout))
+    async def _try(self) -> bool:
+        try:
+            self.is_owned = True
+            self.token = await self._try_in_line()
+        except OutcomeUnknown:  # as after a restore; the owner makes it safe to repeat
+            if self._left() <= 0:
+                raise
+            self._number = 0
+            return False
+        except (CommandFailed, ValueError) as error:
+            if "AttributeError" not in str(error):  # that is how release 0.3.0 answers
+                raise
+            self.is_owned, self.token = False, 0
+            self.token = await self._try_unowned()
+        return bool(self.token) and await self._prepare()
 
-    async def end(self, token: int, is_done: bool, timeout: float | None = None) -> bool:
-        """End it. An item that is not done goes back. False if it had ended already."""
-        return bool(await self._access.do("end", *self._place, token, is_done, timeout=timeout))
+    async def _try_in_line(self) -> int:
+        if self._number:
+            turn = await self._wait_for("turn_in_line", self.owner, max(self._seconds, _GRACE))
+            if turn is not None and Turn(*turn).absent != NOBODY:
+                await self._ask("turn", self.owner)
+                await asyncio.sleep(min(_SECOND_LOOK, self._left()))
+                turn = await self._ask("turn_in_line", self.owner)
+        else:
+            turn = await self._ask("turn", self.owner)
+        if turn is None and (self._number or self._left() <= 0):
+            return 0
+        command = ("take", *self._place, self.owner, self._seconds, self._number, *(turn or ()))
+        self._is_sent = True
+        self._sent_at = system().uptime()
+        answer = await self._access.do_newer(*command, timeout=self._patience())
+        if isinstance(answer, int):
+            return answer
+        (self._number,) = answer
+        return 0
 
-    async def item(self, token: int, timeout: float) -> bytes | None:
-        """Read, and not the result of a command: a large result does not survive a failover."""
-        question = ("item", *self._place, token)
-        item: bytes | None = await self._access.ask(*question, timeout=timeout + _GRACE)
-        return item
+    async def _try_unowned(self) -> int:
+        chance = Chance(*await self._ask("chance"))
+        command: tuple[object, ...] = ("claim", *self._place, self._seconds)
+        if chance.seconds_left <= 0:
+            command = ("replace", *self._place, self._seconds, chance.token, chance.renewals)
+        elif not chance.is_free:
+            await self._wait_for("is_free_or_newer", chance.last_token, chance.seconds_left)
+            return 0
+        self._is_sent = True
+        self._sent_at = system().uptime()
+        # Only its answer names the claim, so the command must outlive a caller that gives up.
+        taking = self._access.in_background(self._access.do(*command, timeout=math.inf))
+        self._taking_unowned = taking
+        if not await _is_done_within(taking, self._patience()):
+            raise NotApplied("timed out: the cluster has not answered")
+        self._taking_unowned = None
+        return taking.result() or 0
+
+    async def _prepare(self) -> bool:
+        """Get ready for the block. False if the claim has expired meanwhile."""
+        if self._place[0] == QUEUE:
+            # Read, and not the result of a command: a large result does not survive a failover.
+            item = await self._ask("item", self._name())
+            if item is None:
+                return False
+            self.item = item
+        # If an answer was slow, as across an election, too little of the time is left.
+        while system().uptime() - self._sent_at > self._seconds / 2:
+            if self._left() + _GRACE < 0:
+                raise NotApplied(f"the cluster is too slow for a claim of {self._seconds:g} s")
+            if not await self._renew(self._patience()):
+                return False
+        return True
+
+    # --- Holding
+
+    def _name(self) -> bytes | int:
+        return self.owner if self.is_owned else self.token
+
+    async def _renew(self, timeout: float) -> bool:
+        self._sent_at = system().uptime()
+        return bool(await self._access.do("renew", *self._place, self._name(), timeout=timeout))
 
     @asynccontextmanager
-    async def kept(self, claim: Claim) -> AsyncIterator[None]:
-        """Renew a claim while the block runs, and end it afterwards.
+    async def kept(self) -> AsyncIterator[None]:
+        """Renew the claim while the block runs, and end it afterwards.
 
         Raises:
             ClaimLost: It was not renewed in time. The block was cancelled, or has run too long.
         """
-        guard = Guard(self._seconds, claim.sent_at, self._lost())
+        guard = Guard(self._seconds, self._sent_at, self._lost())
         try:
             with guard:
-                renewing = asyncio.create_task(self._keep_renewing(claim, guard))
+                renewing = asyncio.create_task(self._keep_renewing(guard))
                 try:
                     yield
                 finally:
                     renewing.cancel()
-        except BaseException:
-            if not guard.is_lost:
-                with suppress(NotApplied, OutcomeUnknown):  # it then expires
-                    await self.end(claim.token, is_done=False, timeout=self._seconds)
+        except GeneratorExit:  # the event loop may be gone
+            with suppress(RuntimeError):
+                asyncio.get_running_loop()
+                await self._end("failed", 0)
             raise
-        was_held = not guard.is_overdue
-        with suppress(NotApplied, OutcomeUnknown):
-            was_held = await self.end(claim.token, is_done=True, timeout=self._seconds)
-        if not was_held:
+        except BaseException:
+            await self._end("failed", 0 if guard.is_lost else self._seconds)
+            raise
+        is_overdue = guard.is_overdue
+        was_held = await self._end("done", self._seconds)
+        if was_held is False or (was_held is None and is_overdue):
             raise self._lost()
 
-    async def _keep_renewing(self, claim: Claim, guard: Guard) -> None:
-        sent_at = claim.sent_at
-        while not guard.is_lost:
-            await asyncio.sleep(sent_at + self._seconds / _RENEWALS - system().uptime())
-            sent_at = system().uptime()
-            with suppress(NotApplied, OutcomeUnknown):
-                if await self.renew(claim.token, self._seconds):
-                    guard.extend(sent_at)
-                else:
-                    guard.lose()
+    async def _keep_renewing(self, guard: Guard) -> None:
+        while True:
+            await asyncio.sleep(self._sent_at + self._seconds / _RENEWALS - system().uptime())
+            while (is_held := await _or_none(self._renew(self._seconds))) is None:
+                await asyncio.sleep(_PAUSE)
+            if not is_held:
+                guard.lose()
+                return
+            guard.extend(self._sent_at)
+
+    # --- Ending
+
+    async def _end(self, ending: Ending, seconds: float) -> bool | None:
+        """Whether it was still held; None if that is unknown within the seconds."""
+        ended = self._access.in_background(self._insist_on(ending))
+        return ended.result() if await _is_done_within(ended, seconds) else None
+
+    async def _insist_on(self, ending: Ending) -> bool | None:
+        """A command that was given up is never applied after this one."""
+        if self._taking_unowned is not None:
+            self.token = await _or_none(self._taking_unowned) or 0
+        command: tuple[object, ...] = ("leave", *self._place, self.owner, ending)
+        if not self.is_owned:
+            command = ("end", *self._place, self.token, ending == "done")
+        if_gone: bool | None = False
+        while True:
+            try:
+                return await self._access.do_newer(*command, timeout=math.inf) or if_gone
+            except (Stopped, CommandFailed):  # it expires, or the cluster has no owners yet
+                return None
+            except OutcomeUnknown:
+                if_gone = None
+            except NotApplied:
+                await asyncio.sleep(_PAUSE)
+
+    def _timed_out(self) -> NotApplied:
+        kind, name = self._place
+        state = "is held" if kind == LOCK else "is empty"
+        return NotApplied(f"timed out: the {kind} {name!r} {state}")
 
     def _lost(self) -> ClaimLost:
         kind, name = self._place
         late = f"the claim on the {kind} {name!r} was not renewed within {self._seconds:g} s"
         return ClaimLost(f"{late}, so another process may have taken over")
+
+
+async def _or_none(call: Awaitable[Any]) -> Any:
+    with suppress(NotApplied, OutcomeUnknown):
+        return await call
+    return None
+
+
+async def _is_done_within(task: asyncio.Task[Any], seconds: float) -> bool:
+    if seconds > 0:
+        await asyncio.wait([task], timeout=None if math.isinf(seconds) else seconds)
+    return task.done()

@@ -1,20 +1,21 @@
 """`Dict`, `Queue` and `Lock`. Each is a name within the `Objects` of a cluster.
 
-A handle holds no state, so make as many as you like. `kind` is the type of the values. It declares
+A handle is cheap, so make as many as you like. `kind` is the type of the values. It declares
 that class, and those of its fields; plain values need none.
 """
 
 from __future__ import annotations
 
+import asyncio
 import math
 from collections.abc import AsyncIterator, Hashable
 from contextlib import asynccontextmanager
 from typing import Any, Generic, TypeVar, cast
 
-from impl.runtime.machine.declared import Unreadable
+from impl.runtime.errors import Unreadable
 from impl.runtime.machine.values import codec_for
 from impl.runtime.objects.access import Access, Home
-from impl.runtime.objects.claiming import Claims
+from impl.runtime.objects.claiming import Claim, check_period
 from impl.runtime.objects.store import LOCK, QUEUE
 
 T = TypeVar("T")
@@ -98,13 +99,10 @@ class Queue(_Values[T]):
         After an exception it goes to the back of the queue. If this process dies, another one
         gets it after `seconds`. Raises NotApplied at the timeout, and ClaimLost.
         """
-        claims = Claims(self._access, QUEUE, self.name, seconds)
-        data = None
-        while data is None:  # None if the claim has expired meanwhile
-            claim = await claims.take(timeout)
-            data = await claims.item(claim.token, timeout)
-        async with claims.kept(claim):
-            yield self._value(data)
+        claim = Claim(self._access, QUEUE, self.name, seconds)
+        await claim.take(timeout)
+        async with claim.kept():
+            yield self._value(claim.item)
 
 
 class Lock:
@@ -116,7 +114,9 @@ class Lock:
 
     def __init__(self, home: Home, name: str, *, seconds: float = 10) -> None:
         self.name = name
-        self._claims = Claims(Access(home, name), LOCK, name, seconds)
+        self._access = Access(home, name)
+        self._seconds = check_period(seconds)
+        self._last: Claim | None = None
 
     @asynccontextmanager
     async def hold(self, *, timeout: float = math.inf) -> AsyncIterator[int]:
@@ -125,18 +125,34 @@ class Lock:
         Raises NotApplied at the timeout. If no renewal succeeds in time, the block is cancelled,
         and ClaimLost is raised.
         """
-        claim = await self._claims.take(timeout)
-        async with self._claims.kept(claim):
+        claim = await self._take(timeout)
+        async with claim.kept():
             yield claim.token
 
     async def acquire(self, *, timeout: float = math.inf) -> int:
         """Wait for the lock, and return its token. Nothing renews it."""
-        return (await self._claims.take(timeout)).token
+        return (await self._take(timeout)).token
 
     async def renew(self, token: int) -> bool:
         """Begin its time anew. False if another holder has taken over."""
-        return await self._claims.renew(token)
+        return bool(await self._access.do("renew", LOCK, self.name, self._claim(token)))
 
     async def release(self, token: int) -> bool:
         """Give it up. False if another holder has taken over."""
-        return await self._claims.end(token, is_done=True)
+        is_done = True
+        ending = self._access.do("end", LOCK, self.name, self._claim(token), is_done)
+        return bool(await asyncio.shield(self._access.in_background(ending)))
+
+    async def _take(self, timeout: float) -> Claim:
+        claim = Claim(self._access, LOCK, self.name, self._seconds)
+        await claim.take(timeout)
+        if claim.is_owned:
+            self._last = claim
+            self._access.note_owner(self.name, claim.token, claim.owner)
+        return claim
+
+    def _claim(self, token: int) -> bytes | int:
+        """Its owner, if it was taken here: a cluster from a backup gives tokens out again."""
+        if self._last is not None and self._last.token == token:
+            return self._last.owner
+        return self._access.owner_of(self.name, token) or token

@@ -1,36 +1,29 @@
 """`Objects`: any number of dicts, queues and locks, by name. Their values are opaque bytes.
 
 A lock is a queue with one item that always comes back. Both are taken by a claim, which its holder
-renews. No command holds a time, and no two clocks are compared. Each member notes on its own clock
-when it has applied a claim's last renewal, which is after the holder sent it. A waiter that reads
-there that the time is over replaces the claim, unless it was renewed meanwhile.
+renews. Logs and clients of release 0.3.0 take claims without owners, and without waiting in line.
 """
 
 from __future__ import annotations
 
-import math
 from collections import deque
 from collections.abc import Callable
 from dataclasses import astuple, dataclass
-from typing import Any
+from typing import Any, Literal, TypeAlias
 
 from impl.runtime.machine.long_work import Copy
-from impl.runtime.system.present import system
+from impl.runtime.machine.reading import READING
+from impl.runtime.objects.lines import Held, Line, Turn
+
+Ending: TypeAlias = Literal["done", "failed", "unused"]
 
 LOCK = "lock"
 QUEUE = "queue"
 
 
-@dataclass(frozen=True, slots=True)
-class _Claim:
-    item: bytes
-    seconds: float
-    renewals: int = 0
-
-
 @dataclass(frozen=True)
 class Chance:
-    """What a waiter needs to know of a lock or a queue."""
+    """What a waiter of release 0.3.0 needs to know of a lock or a queue."""
 
     is_free: bool
     last_token: int
@@ -40,25 +33,24 @@ class Chance:
     renewals: int
 
 
-class _Stopwatch:
-    """When this member saw each claim last renewed. No result of a command depends on it."""
-
-    def __init__(self) -> None:
-        self.renewed_at: dict[int, float] = {}
-
-    def __call__(self, token: int) -> None:
-        self.renewed_at[token] = system().uptime()
+def _need_owners() -> None:
+    """While a member may run release 0.3.0, a newer command must fail here as it does there."""
+    reading = READING.get()
+    if reading is not None and reading.forms is not reading.named_forms:
+        raise AttributeError("claims get owners once all members run release 0.4.0")
 
 
 class Objects:
     """Give each replica a new one: `Replica(Objects(), ...)`."""
 
+    _answers_depend_on_time = True
+
     def __init__(self) -> None:
         self._dicts: dict[str, dict[str, bytes]] = {}
         self._queues: dict[str, deque[bytes]] = {}
-        self._claims: dict[tuple[str, str], dict[int, _Claim]] = {}
+        self._lines: dict[tuple[str, str], Line] = {}
+        """Those with a claim or a waiter, by kind and name."""
         self._last_token = 0
-        self._stopwatch = _Stopwatch()
 
     def apply(self, command: tuple[Any, ...]) -> object:
         """Execute a command of a handle."""
@@ -68,6 +60,8 @@ class Objects:
 
     def query(self, question: tuple[Any, ...]) -> object:
         """Answer a question of a handle."""
+        if question[0] == "turn_in_line":  # each waiter asks this after each command
+            return self._ask_turn_in_line(*question[1:])
         name, *arguments = question
         answer: Callable[..., object] = getattr(self, f"_ask_{name}")
         return answer(*arguments)
@@ -76,21 +70,28 @@ class Objects:
         """All objects. Values never change, so a shallow copy will do."""
         dicts = {name: dict(items) for name, items in self._dicts.items()}
         queues = {name: list(items) for name, items in self._queues.items()}
+        # Without owners and waiters, this is the form that release 0.3.0 reads.
         claims = {
-            place: {token: astuple(claim) for token, claim in held.items()}
-            for place, held in self._claims.items()
+            place: {
+                token: astuple(c)[: None if c.owner else -1] for token, c in line.claims.items()
+            }
+            for place, line in self._lines.items()
         }
-        return Copy([dicts, queues, claims, self._last_token])
+        waiters = {place: dict(line.waiters) for place, line in self._lines.items() if line.waiters}
+        state = [dicts, queues, claims, self._last_token]
+        return Copy([*state, waiters] if waiters else state)
 
     def restore(self, state: list[Any]) -> None:
         """Take all objects. The time of each claim begins anew."""
-        self._dicts, queues, claims, self._last_token = state
+        self._dicts, queues, claims, self._last_token, *rest = state
+        waiters = rest[0] if rest else {}
         self._queues = {name: deque(items) for name, items in queues.items()}
-        self._claims = {}
-        self._stopwatch = _Stopwatch()
+        self._lines = {}
         for place, held in claims.items():
+            line = self._lines[place] = Line()
+            line.waiters = waiters.get(place, {})
             for token, fields in held.items():
-                self._hold(place, token, _Claim(*fields))
+                line.hold(token, Held(*fields))
 
     # --- Dicts
 
@@ -121,73 +122,122 @@ class Objects:
         return len(self._queues.get(name, ()))
 
     def _do_put(self, name: str, item: bytes) -> None:
-        self._queues.setdefault(name, deque()).append(item)
+        self._queue_to_fill(name).append(item)
 
-    # --- Claims
+    def _queue_to_fill(self, name: str) -> deque[bytes]:
+        if name not in self._queues and (QUEUE, name) in self._lines:
+            self._lines[QUEUE, name].offer()
+        return self._queues.setdefault(name, deque())
 
-    def _ask_is_free(self, kind: str, name: str) -> bool:
-        return name in self._queues if kind == QUEUE else (kind, name) not in self._claims
+    # --- Claims, by owner or by token
+
+    def _ask_turn(self, kind: str, name: str, owner: bytes) -> list[object] | None:
+        turn = self._line(kind, name).turn(owner, self._free(kind, name))
+        return None if turn is None else list(turn)
+
+    def _ask_turn_in_line(self, kind: str, name: str, owner: bytes) -> list[object] | None:
+        """Also true for a waiter that was passed, or that a backup lacks. It must join again."""
+        line = self._lines.get((kind, name))
+        if line is None or owner not in line.waiters:
+            return list(Turn())
+        is_taken = name not in self._queues if kind == QUEUE else line.claims
+        if is_taken and not line.may_have_expired():  # the usual case, in few steps
+            return None
+        return self._ask_turn(kind, name, owner)
+
+    def _ask_item(self, kind: str, name: str, claim: bytes | int) -> bytes | None:
+        line = self._line(kind, name)
+        held = line.claims.get(line.token_of(claim))
+        return None if held is None else held.item
+
+    def _do_take(
+        self, kind: str, name: str, owner: bytes, seconds: float, number: int, *seen: Any
+    ) -> int | list[int]:
+        """The token; or, in a list, the owner's number in line. It is safe to repeat."""
+        _need_owners()
+        turn = Turn(*seen)
+        line = self._lines[kind, name] = self._line(kind, name)
+        if line.renew(token := line.token_of(owner)):
+            return token
+        number = line.join(owner, number)
+        line.pass_absent(owner, turn)
+        has_expired = line.has_expired(turn)
+        if line.position(owner) >= self._free(kind, name) + has_expired:
+            return [number]
+        line.leave(owner)
+        item = line.end(turn.token) if has_expired else self._next_item(kind, name)
+        return self._new_claim(line, Held(item, seconds, owner=owner))
+
+    def _do_renew(self, kind: str, name: str, claim: bytes | int) -> bool:
+        line = self._line(kind, name)
+        return line.renew(line.token_of(claim))
+
+    def _do_leave(self, kind: str, name: str, owner: bytes, ending: Ending) -> bool:
+        _need_owners()
+        self._line(kind, name).leave(owner)
+        return self._end(kind, name, owner, ending)
+
+    def _do_end(self, kind: str, name: str, claim: bytes | int, is_done: bool) -> bool:
+        return self._end(kind, name, claim, "done" if is_done else "failed")
+
+    def _end(self, kind: str, name: str, claim: bytes | int, ending: Ending) -> bool:
+        line = self._line(kind, name)
+        token = line.token_of(claim)
+        was_held = token in line.claims
+        if was_held:
+            item = line.end(token)
+            if kind != QUEUE:
+                line.offer()
+            elif ending == "failed":  # at the back, so an item that always fails blocks none
+                self._queue_to_fill(name).append(item)
+            elif ending == "unused":
+                self._queue_to_fill(name).appendleft(item)
+        if not line.claims and not line.waiters:
+            self._lines.pop((kind, name), None)
+        return was_held
+
+    def _line(self, kind: str, name: str) -> Line:
+        return self._lines.get((kind, name)) or Line()
+
+    def _free(self, kind: str, name: str) -> int:
+        return self._ask_size(name) if kind == QUEUE else int(not self._line(kind, name).claims)
+
+    def _next_item(self, kind: str, name: str) -> bytes:
+        if kind != QUEUE:
+            return b""
+        item = self._queues[name].popleft()
+        if not self._queues[name]:
+            del self._queues[name]
+        return item
+
+    def _new_claim(self, line: Line, claim: Held) -> int:
+        self._last_token += 1
+        line.hold(self._last_token, claim)
+        return self._last_token
+
+    # --- As release 0.3.0 takes claims
 
     def _ask_chance(self, kind: str, name: str) -> list[object]:
         """The fields of a `Chance`."""
-        now = system().uptime()
-        ends = [
-            (self._stopwatch.renewed_at[token] + claim.seconds - now, token, claim.renewals)
-            for token, claim in self._claims.get((kind, name), {}).items()
-        ]
-        first = min(ends, default=(math.inf, 0, 0))
-        return [self._ask_is_free(kind, name), self._last_token, *first]
+        line = self._line(kind, name)
+        token = line.first_to_end()
+        first = [line.seconds_left(token), token, line.claims[token].renewals if token else 0]
+        return [bool(self._free(kind, name)), self._last_token, *first]
 
     def _ask_is_free_or_newer(self, kind: str, name: str, token: int) -> bool:
-        newest = next(reversed(self._claims.get((kind, name), {})), 0)
-        return self._ask_is_free(kind, name) or newest > token
-
-    def _ask_item(self, kind: str, name: str, token: int) -> bytes | None:
-        claim = self._claims.get((kind, name), {}).get(token)
-        return None if claim is None else claim.item
+        newest = next(reversed(self._line(kind, name).claims), 0)
+        return bool(self._free(kind, name)) or newest > token
 
     def _do_claim(self, kind: str, name: str, seconds: float) -> int | None:
-        if not self._ask_is_free(kind, name):
+        if not self._free(kind, name):
             return None
-        item = b""
-        if kind == QUEUE:
-            item = self._queues[name].popleft()
-            if not self._queues[name]:
-                del self._queues[name]
-        return self._new_claim((kind, name), _Claim(item, seconds))
+        line = self._lines[kind, name] = self._line(kind, name)
+        return self._new_claim(line, Held(self._next_item(kind, name), seconds))
 
     def _do_replace(
         self, kind: str, name: str, seconds: float, token: int, renewals: int
     ) -> int | None:
-        claim = self._claims.get((kind, name), {}).get(token)
-        if claim is None or claim.renewals != renewals:
+        line = self._line(kind, name)
+        if token not in line.claims or line.claims[token].renewals != renewals:
             return None
-        self._do_end(kind, name, token, is_done=True)
-        return self._new_claim((kind, name), _Claim(claim.item, seconds))
-
-    def _do_renew(self, kind: str, name: str, token: int) -> bool:
-        claim = self._claims.get((kind, name), {}).get(token)
-        if claim is not None:
-            self._hold((kind, name), token, _Claim(claim.item, claim.seconds, claim.renewals + 1))
-        return claim is not None
-
-    def _do_end(self, kind: str, name: str, token: int, is_done: bool) -> bool:
-        held = self._claims.get((kind, name), {})
-        claim = held.pop(token, None)
-        if claim is None:
-            return False
-        del self._stopwatch.renewed_at[token]
-        if not held:
-            del self._claims[kind, name]
-        if kind == QUEUE and not is_done:  # at the back, so an item that always fails blocks none
-            self._do_put(name, claim.item)
-        return True
-
-    def _new_claim(self, place: tuple[str, str], claim: _Claim) -> int:
-        self._last_token += 1
-        self._hold(place, self._last_token, claim)
-        return self._last_token
-
-    def _hold(self, place: tuple[str, str], token: int, claim: _Claim) -> None:
-        self._claims.setdefault(place, {})[token] = claim
-        self._stopwatch(token)
+        return self._new_claim(line, Held(line.end(token), seconds))

@@ -17,6 +17,7 @@
 - `comparison.py`: exchanges digests with the peers. `tally.py`: counts who agrees.
   `verdicts.py`: remembers that this node has differed.
 - `versions.py`: admits commands of a new version of `apply`.
+  `readers.py`: refuses those that a member could not read, and chooses the format.
 - `outbox.py`: the messages that leave. `inbox.py`: arriving frames that are not Raft's.
 - `recording.py`: traces.
 """

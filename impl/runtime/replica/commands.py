@@ -14,9 +14,10 @@ from typing import Any
 from msgspec import Struct
 
 from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
-from impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
+from impl.runtime.machine.entries import UNVERSIONED, Batch
 from impl.runtime.machine.sessions import Failure
 from impl.runtime.replica.comparison import Comparison
+from impl.runtime.replica.readers import Readers
 from impl.runtime.replica.versions import Versions
 from impl.runtime.system.present import system
 
@@ -53,6 +54,7 @@ class Commands:
         self,
         comparison: Comparison,
         versions: Versions,
+        readers: Readers,
         node: int,
         life: int,
         max_pending: int,
@@ -68,6 +70,7 @@ class Commands:
         """The results of applied batches, until the comparison lets them out."""
         self._comparison = comparison
         self._versions = versions
+        self._readers = readers
         self._node = node
         self._life = life
         self._max_pending = max_pending
@@ -95,6 +98,7 @@ class Commands:
 
     def propose(self, propose: Callable[[bytes], object]) -> None:
         """Propose what is due. If `propose` raises, its batch stays due."""
+        must_fit = self._readers.look()
         if self.repeat_from is not None:
             for number, batch in self._proposed.items():
                 if number >= self.repeat_from:
@@ -102,6 +106,8 @@ class Commands:
             self.repeat_from = None
         while self.waiting and self._has_room():
             batch = self._take()
+            if must_fit and batch.version != UNVERSIONED:
+                batch = self._fitted(batch)
             if not batch.calls:
                 if self.waiting and self._must_wait(self.waiting[0]):
                     return
@@ -150,10 +156,20 @@ class Commands:
         self._waiting_bytes -= size
         return _Proposed(calls, size, version)
 
+    def _fitted(self, batch: _Proposed) -> _Proposed:
+        for call in batch.calls:
+            try:
+                call.command = self._readers.fitted(call.command)
+            except NotApplied as error:
+                call.result.set_exception(error)
+        calls = [call for call in batch.calls if not call.result.done()]
+        return _Proposed(calls, sum(len(call.command) for call in calls), batch.version)
+
     def _entry(self, number: int, batch: _Proposed) -> bytes:
         oldest = next(iter(self._proposed), number)
         commands = [call.command for call in batch.calls]
-        return encode_batch(Batch(self._node, self._life, number, oldest, commands), batch.version)
+        numbered = Batch(self._node, self._life, number, oldest, commands)
+        return self._readers.entry(numbered, batch.version)
 
     def answer(self, number: int, results: list[object]) -> None:
         """A batch was applied."""

@@ -14,7 +14,8 @@ from impl.raft import Raft
 from impl.runtime.errors import MEND_IT, Diverged
 from impl.runtime.machine.digests import Mark
 from impl.runtime.machine.sessions import Sessions
-from impl.runtime.network.frames import Report
+from impl.runtime.network.frames import Appeal, Report
+from impl.runtime.replica import verdicts
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 from impl.runtime.replica.tally import Difference, Tally
 from impl.runtime.roster import Roster
@@ -22,12 +23,18 @@ from impl.runtime.tasks import logger
 
 _KEPT = 1 << 13
 """A node keeps so many digests beyond its own needs, so that a peer can find where they part."""
+_APPEAL_TICKS = 10 * ELECTION_TICKS
+"""So long does a node wait for the voters that could lift its verdict."""
+_TAKE_THEIRS = (
+    ". If its code is right, submit any command, call snapshot() at the others, and start it again"
+)
 
 
 @dataclass
 class _Partner:
     """A peer whose release has digests."""
 
+    knows_appeals: bool
     told: int = -1
     """The last index that was reported to it; -1 if it needs all that is kept."""
     told_confirmed: int = 0
@@ -45,10 +52,13 @@ class Comparison:
         sessions: Sessions,
         send: Callable[[int, Report], None],
         demand_snapshot: Callable[[int], None],
+        acquit: Callable[[], None],
     ) -> None:
         self.tally = Tally(node.id, sessions.digests)
         self.verdict: Mark | None = None
-        """After Diverged: the digest of the majority, if there is one."""
+        """After Diverged: what the folder must remember."""
+        self.is_acquitted = False
+        """Whether the verdict of an earlier life has ended. `acquit` is called then."""
         self.problem = ""
         """A dispute that has lasted for an election timeout, in words."""
         self._node = node
@@ -56,6 +66,7 @@ class Comparison:
         self._sessions = sessions
         self._send = send
         self._demand_snapshot = demand_snapshot
+        self._acquit = acquit
         self._lives: defaultdict[int, int] = defaultdict(int)
         self._partners: dict[int, _Partner] = {}
         self._replayed = node.log.last_index
@@ -64,7 +75,7 @@ class Comparison:
         self._wanted = self._asked = 0
         self._counted: Mark | None = None
         """The last digest at the last count; None if a peer has said something since."""
-        self._ticks = self._disputed_ticks = 0
+        self._ticks = self._disputed_ticks = self._unheard_ticks = 0
 
     # --- What may be shown
 
@@ -97,6 +108,8 @@ class Comparison:
         """Why calls may wait for the comparison; empty if they do not."""
         if self.tally.dispute is not None:
             return self._undecided(self.tally.dispute)
+        if self.tally.appeal is not None:
+            return f"waits for the others to lift the verdict on its index {self.tally.appeal}"
         if self._wanted > self.tally.trusted:
             return f"waits for a majority to apply index {self._wanted} with the same outcome"
         return ""
@@ -111,7 +124,7 @@ class Comparison:
             self._partners.pop(peer, None)
             has_digests = roster.version > 0
             if has_digests:  # an earlier release closes the connection at a frame it does not know
-                self._partners[peer] = _Partner()
+                self._partners[peer] = _Partner(knows_appeals=peer in roster.readers)
             self.tally.meet(peer, has_digests)
             self._counted = None
 
@@ -131,6 +144,7 @@ class Comparison:
     def restored(self) -> None:
         """The object has the state of a snapshot."""
         self.tally.begin(self._sessions.digests)
+        self._sessions.differs_again = False
         self._counted = None
         self._report_anew()
 
@@ -153,6 +167,11 @@ class Comparison:
         if self._ticks % HEARTBEAT_TICKS == 0:
             self._beat()
         self._notice_dispute()
+        verdict = self._sessions.verdict
+        if verdict and self.tally.appeal and not self.tally.can_hear_appeal(self._node.voters):
+            self._unheard_ticks += 1
+            if self._unheard_ticks > _APPEAL_TICKS:
+                raise verdicts.repeated(self._node.id, verdict)
 
     def _beat(self) -> None:
         """Count, and tell the members what is new. Now and then, repeat what may be lost."""
@@ -163,6 +182,10 @@ class Comparison:
             is_new = partner.told < own.last.index or partner.told_confirmed < self.tally.confirmed
             if is_new or self._ticks % ELECTION_TICKS == 0:
                 self._report(peer)
+        reading = self._sessions.reading
+        if reading.fragile_index and reading.forms is reading.named_forms:
+            self._demand_snapshot(reading.fragile_index)  # changed classes must not replay it
+            reading.fragile_index = 0
         if len(own) > 2 * _KEPT:
             own.forget_before(min(self.tally.trusted, own.last.index - _KEPT))
 
@@ -176,18 +199,33 @@ class Comparison:
     def _count(self) -> None:
         tally = self.tally
         origin = tally.own.last.origin
+        earlier = self._sessions.verdict
+        if earlier is not None and self._sessions.differs_again:
+            tally.appeal = earlier.index
         difference = tally.count(self._node.voters)
         self._counted = tally.own.last
         if difference is not None:
-            self.verdict = difference.majority
+            undecided = Mark(verdicts.UNDECIDED, difference.index, 0)
+            self.verdict = difference.majority or earlier or undecided
             tally.dispute = difference
             self._report_anew()  # without a majority, the peers need this to notice the split
             raise Diverged(self._final(difference))
+        if earlier is not None and tally.appeal is None:
+            self._review(earlier)
         if tally.dispute is None:
             self.problem = ""
         if tally.own.last.origin != origin:
             # Else each start would adopt the origin anew, and overlook what the replay did.
             self._demand_snapshot(max(tally.own.last.index, tally.start + 1))
+            self._report_anew()
+
+    def _review(self, verdict: Mark) -> None:
+        if self._sessions.differs_again or self.tally.trusted >= verdict.index:
+            logger.info("node %d: agrees with the others at index %d", self._node.id, verdict.index)
+            self._sessions.verdict = None
+            self._sessions.differs_again = False
+            self.is_acquitted = True
+            self._acquit()
             self._report_anew()
 
     # --- Reports
@@ -200,17 +238,20 @@ class Comparison:
         partner = self._partners[peer]
         tally = self.tally
         own = tally.own
+        appeals = self._sessions.differs_again
+        if appeals and not partner.knows_appeals:
+            return
         first_index = max(partner.told, own.first_index, own.last.index - 2 * _KEPT)
         partner.told = own.last.index
         partner.told_confirmed = tally.confirmed
-        report = Report(
+        report = (Appeal if appeals else Report)(
             life=self._life,
             start=tally.start,
             origin=own.last.origin,
             first_index=first_index,
             digests=own.since(first_index),
             confirmed=tally.confirmed,
-            has_rival=tally.dispute is not None,
+            has_rival=appeals or tally.dispute is not None,
             wanted=self._wanted if self._wanted > tally.trusted else 0,
         )
         self._send(peer, report)
@@ -220,7 +261,8 @@ class Comparison:
     def _final(self, difference: Difference) -> str:
         node = f"node {self._node.id}"
         if difference.majority is not None:
-            return f"{node} differs from the majority {self._where(difference)}; {MEND_IT}"
+            fix = MEND_IT + (_TAKE_THEIRS if self._sessions.differs_again else "")
+            return f"{node} differs from the majority {self._where(difference)}; {fix}"
         split = f"{node} differs from {_named(difference.peers)} {self._where(difference)}"
         fix = "make apply deterministic, and start all nodes with the same code"
         return f"{split}, and cannot be in a majority; {fix}"

@@ -45,17 +45,18 @@ from impl.runtime.replica.inbox import Inbox
 from impl.runtime.replica.losses import Losses
 from impl.runtime.replica.obstacles import obstacles
 from impl.runtime.replica.outbox import Outbox
+from impl.runtime.replica.readers import Readers
 from impl.runtime.replica.reads import Kind, Reads
 from impl.runtime.replica.recording import Recording
 from impl.runtime.replica.requests import Requests
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from impl.runtime.replica.transfers import Transfers
 from impl.runtime.replica.turns import Turn, Turns
-from impl.runtime.replica.verdicts import write_verdict
+from impl.runtime.replica.verdicts import remove_verdict, write_verdict
 from impl.runtime.replica.versions import Versions
 from impl.runtime.roster import Roster
 from impl.runtime.system.present import system
-from impl.runtime.tasks import Tasks, logger
+from impl.runtime.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """Bytes. A node whose object is further behind takes no more entries or proposals from others."""
@@ -159,10 +160,13 @@ class Driver:
         election_timeout = self.settings.election_timeout
         limits = (self.settings.max_pending, election_timeout)
         self.comparison = Comparison(
-            node, roster.life, sessions, self.peers.send, self.snapshot_machine.demand
+            node, roster.life, sessions, self.peers.send, self.snapshot_machine.demand, self._acquit
         )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
-        self.commands = Commands(self.comparison, self.versions, self.id, roster.life, *limits)
+        readers = Readers(node, self.admission, sessions.reading)
+        self.commands = Commands(
+            self.comparison, self.versions, readers, self.id, roster.life, *limits
+        )
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
         self._losses = Losses(node, roster.life, self.commands, self.applier, self._ask_leader)
         self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
@@ -216,6 +220,8 @@ class Driver:
 
     def _close_files(self) -> None:
         with self._opened, suppress(DiskError):  # the peers tell a lost verdict again
+            if self.comparison.is_acquitted:  # its task may not have begun
+                remove_verdict(self.log.folder)
             if self.error is None:
                 self.log.trim()
             elif self.comparison.verdict is not None:
@@ -378,6 +384,9 @@ class Driver:
     def _connected(self, peer: int) -> None:
         if self.ending is None:
             self.comparison.connected(peer)
+
+    def _acquit(self) -> None:
+        self.tasks.spawn(in_thread(partial(remove_verdict, self.log.folder)))
 
     def _confirms(self, index: int) -> bool:
         return self.comparison.confirms(index)

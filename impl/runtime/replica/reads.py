@@ -10,6 +10,7 @@ at the round's index, or later.
 from __future__ import annotations
 
 import asyncio
+import math
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -24,6 +25,8 @@ from impl.runtime.machine.long_work import LongWork
 from impl.runtime.replica.comparison import Comparison
 from impl.runtime.roster import Roster
 from impl.runtime.system.present import system
+
+_LOOK_PAUSE = 0.1
 
 
 class Kind(Enum):
@@ -90,6 +93,9 @@ class Reads:
         self._next = 0
         self._asked_at = 0.0
         self.must_repeat = False
+        # Within `ionian.objects`, a waiter's turn also comes when a claim expires.
+        is_timed = hasattr(applier.sessions.machine, "_answers_depend_on_time")
+        self._look_at = 0.0 if is_timed else math.inf
 
     def __len__(self) -> int:
         return len(self._pending)
@@ -216,6 +222,10 @@ class Reads:
         if not self.watching:
             self._applier.watch = None
 
+    def _look_again(self) -> None:
+        self._notice_change(self._applier.applied_index, is_restored=False)
+        self._look_at = self._now() + _LOOK_PAUSE
+
     def _hand_out(self, read: _Read) -> None:
         is_checked = read.kind is Kind.LINEARIZABLE or read.kind is Kind.WAITING
         if not is_checked or self._comparison.confirms(read.index):
@@ -245,6 +255,9 @@ class Reads:
     def tick(self, obstacle: Callable[[], str]) -> None:
         """Notice lost rounds and timeouts."""
         now = self._now()
+        if now >= self._look_at and self.watching:
+            self._look_at = math.inf
+            self._applier.then(self._look_again)
         if self._rounds and now > self._asked_at + self._patience:
             self.must_repeat = True
         if any(read.deadline <= now or read.result.done() for read in self._pending):

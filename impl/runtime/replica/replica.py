@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from impl.runtime.checks import check_number, check_seconds
 from impl.runtime.errors import NoDescriptor, NotApplied, OutcomeUnknown, ReplicaError, Stopped
-from impl.runtime.machine import claims, entries, parts, values
+from impl.runtime.machine import claims, entries, parts, shapes, values
 from impl.runtime.machine.long_work import LongWork, state_of
 from impl.runtime.machine.sessions import StateMachine, version_of
 from impl.runtime.replica import calls, changes, settings
@@ -26,7 +26,7 @@ from impl.runtime.replica.reads import Kind
 from impl.runtime.replica.serving import ClientPort
 from impl.runtime.replica.settings import AnyPath, Options, Settings
 from impl.runtime.replica.status import Status, status_of
-from impl.runtime.replica.verdicts import read_verdict
+from impl.runtime.replica.verdicts import standing_verdict
 from impl.runtime.system.present import system
 from impl.runtime.tasks import in_thread
 
@@ -97,11 +97,11 @@ class Replica(Generic[M]):
             raise
 
     async def _open(self) -> None:
-        await in_thread(self._try_snapshot)
+        announced = await in_thread(self._examine)
         opened = ExitStack()
         try:
-            log = await open_log(self._settings, self._version, opened)
-            verdict = await in_thread(partial(read_verdict, log.folder))
+            log = await open_log(self._settings, self._version, announced, opened)
+            verdict = await in_thread(partial(standing_verdict, log))
             driver = Driver(self._machine, self._settings, log, verdict, opened, self._describe)
             self._driver = driver
         except BaseException:
@@ -124,13 +124,14 @@ class Replica(Generic[M]):
     def _describe(self) -> bytes:
         return json.encode(self.status())
 
-    def _try_snapshot(self) -> None:
-        """A state that cannot be stored should fail now, and not after days."""
-        try:
+    def _examine(self) -> bytes:
+        """The shapes of the object's classes."""
+        try:  # a state that cannot be stored should fail now, and not after days
             for _ in parts.split(state_of(self._machine.snapshot()), self._codec):
                 pass
         except TypeError as error:
             raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
+        return shapes.announce(self._codec.declared)
 
     async def close(self) -> None:
         """Let waiting calls end, hand leadership over, and release the folder and the port."""

@@ -11,11 +11,12 @@ from impl.runtime.disk import snapshots
 from impl.runtime.disk.log import NAME
 from impl.runtime.errors import DiskError
 from impl.runtime.machine import claims
+from impl.runtime.machine.reading import READING
 from impl.runtime.machine.sessions import Sessions, StateMachine
 from impl.runtime.replica.backups import Draft, backup_path
 from impl.runtime.replica.opening import read_folder
 from impl.runtime.replica.settings import AnyPath, check_methods, check_skip
-from impl.runtime.replica.verdicts import read_verdict
+from impl.runtime.replica.verdicts import repeated, standing_verdict
 
 
 def salvage(
@@ -39,8 +40,9 @@ def salvage(
         assert log.roster is not None, "the folder has a log"
         storage = log.storage
         claims.claim(machine)
-        verdict = read_verdict(log.folder)
+        verdict = standing_verdict(log)
         sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
+        opened.callback(READING.reset, READING.set(sessions.reading))
         snapshot = storage.snapshot()
         if snapshot is not None:
             parts = snapshots.parts_in(log.folder, snapshot.state.decode())
@@ -49,4 +51,6 @@ def salvage(
         for entry in map(without_members, entries.commands):
             for _ in sessions.apply_entry(entry):
                 pass
+            if verdict is not None and sessions.differs_again:
+                raise repeated(log.roster.node, verdict)
         Draft(sessions, target, opened).finish()

@@ -108,7 +108,7 @@ class _Guest:
         self._driver = driver
         self._connection = connection
         self._trouble = trouble
-        self._codec = driver.applier.sessions.codec
+        self._codec = values.codec_of(driver.applier.sessions.machine)
         self._calls: dict[int, asyncio.Future[Any]] = {}
         self._sizes: dict[int, int] = {}
         """Of the answers to reads that are computed, and not sent yet."""
@@ -155,6 +155,9 @@ class _Guest:
         return calls.submit(self._driver, clients.encode(ticket), frame.timeout, frame.version)
 
     def _query(self, frame: Query) -> asyncio.Future[Any]:
+        if not frame.question:
+            self._driver.wake()
+            return self._driver.reads.add(lambda _: b"", frame.timeout, Kind.LINEARIZABLE)
         machine = self._driver.applier.sessions.machine
         if not callable(getattr(machine, "query", None)):
             raise TypeError(f"{type(machine).__name__}.query is missing; clients read through it")

@@ -8,6 +8,9 @@ it cannot be in a majority. Until then, a voter that differs is a *rival*: more 
 During an upgrade, some voters cannot be compared: their release has no digests, or their digests
 have another origin. They *abstain*. While there is no rival, they count for this node, since the
 cluster must go on. What rests on them is `trusted`, but it is never reported as confirmed.
+
+A node that repeats what a majority has once overruled *appeals*. It confirms nothing, and is no
+vote for others, until a majority has its digest without counting the node itself.
 """
 
 from __future__ import annotations
@@ -18,7 +21,7 @@ from dataclasses import dataclass
 
 from impl.raft.quorum import Voters
 from impl.runtime.machine.digests import Digests, Mark
-from impl.runtime.network.frames import Report
+from impl.runtime.network.frames import Appeal, Report
 
 _MAX_AHEAD = 1 << 16
 """How many digests of one peer wait for this node to apply their entries."""
@@ -60,6 +63,8 @@ class Tally:
         """The object has the state of a snapshot. Only confirmed states get into snapshots."""
         self.own = own
         self.start = self.confirmed = self.trusted = own.first_index
+        self.appeal: int | None = None
+        """The index of the verdict, while this node appeals."""
         self.dispute: Difference | None = None
         """The difference from the rivals, while there are any."""
         for witness in self._witnesses.values():
@@ -91,7 +96,7 @@ class Tally:
 
     def count(self, voters: Voters) -> Difference | None:
         """Bring all up to date. Returns the reason if this node must stop."""
-        if self.dispute is None:
+        if self.dispute is None and self.appeal is None:
             self._adopt_earliest_origin()
         for witness in self._witnesses.values():
             self._compare(witness)
@@ -99,9 +104,14 @@ class Tally:
         # outvote the last node that still has what was acknowledged.
         if overruled := self._overruled():
             return overruled
+        if self.appeal is not None and not self._is_upheld(self.appeal, voters):
+            self.dispute = self._dispute(voters, self.confirmed)
+            is_hopeless = self.dispute is not None and _are_too_many(self.dispute.peers, voters)
+            return self.dispute if is_hopeless else None
+        self.appeal = None
         reached = dict.fromkeys(voters.nodes, -1)
         for peer, witness in self._witnesses.items():
-            reached[peer] = witness.matched
+            reached[peer] = -1 if type(witness.report) is Appeal else witness.matched
             self.confirmed = max(self.confirmed, min(witness.matched, witness.report.confirmed))
         reached[self._id] = self.own.last.index
         by_majority = voters.reached_by_quorum(reached)
@@ -113,6 +123,19 @@ class Tally:
             reached |= dict.fromkeys(abstaining, self.own.last.index)
             self.trusted = max(self.confirmed, voters.reached_by_quorum(reached))
         return None
+
+    def can_hear_appeal(self, voters: Voters) -> bool:
+        """Whether enough voters have reported since this node's start."""
+        return self._are_enough(self._witnesses.keys() - self._abstaining(), voters)
+
+    def _is_upheld(self, index: int, voters: Voters) -> bool:
+        agreeing = {peer: w for peer, w in self._witnesses.items() if w.matched >= index}
+        is_confirmed = any(witness.report.confirmed >= index for witness in agreeing.values())
+        return is_confirmed or self._are_enough(set(agreeing), voters)
+
+    def _are_enough(self, peers: set[int], voters: Voters) -> bool:
+        are_all = bool(peers) and peers >= set(voters.nodes) - {self._id}  # as with two voters
+        return are_all or voters.is_quorum(peers)
 
     def _abstaining(self) -> set[int]:
         origin = self.own.last.origin

@@ -1,7 +1,10 @@
 """The file `diverged`: the majority's digest at an index where this node had another one.
 
 The node's state is rebuilt at each start, so mended code heals it. With the same mistake it must
-stop at the same index, even where no peer can tell it so, as in `salvage`.
+stop at the same index, even where no peer can tell it so, as in `salvage`. But the majority may
+have had the mistake. So the verdict is lifted if a majority of the others now agrees with the node.
+
+The file goes when the node's state at that index is confirmed.
 """
 
 from __future__ import annotations
@@ -12,9 +15,31 @@ from msgspec import msgpack
 
 from impl.runtime.disk import snapshots
 from impl.runtime.disk.files import Folder
+from impl.runtime.disk.log import Log
+from impl.runtime.errors import Diverged
 from impl.runtime.machine.digests import Mark
 
 NAME = "diverged"
+UNDECIDED = -1
+"""In place of an origin: the node has stopped, but no majority had one digest."""
+
+
+def standing_verdict(log: Log) -> Mark | None:
+    """The verdict that a start must face. Only a confirmed state gets into a snapshot."""
+    verdict = read_verdict(log.folder)
+    return verdict if verdict is not None and verdict.index > log.snapshot_index else None
+
+
+def repeated(node: int, verdict: Mark) -> Diverged:
+    """The error of a node that differs from its verdict again."""
+    again = f"node {node} differs from the majority at index {verdict.index} again"
+    return Diverged(f"{again}; start it while the others run, and with the same code as theirs")
+
+
+def remove_verdict(folder: Folder) -> None:
+    """Delete the file durably, if it is there."""
+    folder.remove(NAME)
+    folder.sync()
 
 
 def write_verdict(folder: Folder, majority: Mark) -> None:
@@ -25,7 +50,7 @@ def write_verdict(folder: Folder, majority: Mark) -> None:
 
 
 def read_verdict(folder: Folder) -> Mark | None:
-    """The majority's digest; None if this node never differed."""
+    """The majority's digest; None if the folder has none."""
     if NAME not in folder.names():
         return None
     return msgpack.decode(b"".join(snapshots.parts_in(folder, NAME)), type=Mark)

@@ -125,6 +125,18 @@ async def test_each_command_is_applied_once_across_a_failover(virtual, fault, vi
 
 
 @in_virtual_time
+async def test_a_client_stays_where_all_members_are_slow(virtual):
+    await virtual.found(machine=Asked)
+    client = virtual.client()
+    await client.submit("first")
+    connection = client.target._link._connection
+    virtual.network.rate = 1e5
+    await client.submit(bytes(500_000))
+    await client.read(1)
+    assert client.target._link._connection is connection
+
+
+@in_virtual_time
 async def test_a_repeated_command_gets_its_first_outcome(virtual, monkeypatch):
     await virtual.found(machine=Asked)
     client = virtual.client()

@@ -10,8 +10,8 @@ from zoneinfo import ZoneInfo, available_timezones
 
 import pytest
 
+from impl.runtime.errors import Unreadable
 from impl.runtime.machine import parts
-from impl.runtime.machine.declared import Unreadable
 from impl.runtime.machine.values import Codec
 from ionian import Outdated, Replica, assert_replicates, salvage
 from tests.impl.runtime.clusters import Journal, items, with_cluster
@@ -75,7 +75,7 @@ def test_a_value_comes_back_as_it_was(value, monkeypatch):
     assert repr(parts.join(parts.split(value, CODEC), CODEC)) == repr(value)
 
 
-def test_the_bytes_of_declared_values_stay():
+def test_the_bytes_of_release_0_3_0_are_read():
     data = bytes.fromhex(
         "94c7ec0592a7446f75626c656482a66e756d626572c70a0400800000000000000000a46a6f627381a161c7c3"
         "0592a34a6f6284a26964c7180592a455554944c41000000000000000000000000000000007a7757267656e63"
@@ -88,8 +88,17 @@ def test_the_bytes_of_declared_values_stay():
         "c7110592a464617465aa393939392d31322d3331c7120592a474696d6593a830313a30323a30300000c71705"
         "92a974696d6564656c746193fece0001517dce000f423dc70e0592a7446563696d616ca4312e3130"
     )
-    assert CODEC.encode(VALUES[2:6]) == data
     assert CODEC.decode(data) == VALUES[2:6]
+
+
+def test_the_bytes_of_defaults_flags_and_named_zones_stay():
+    value = [Doubled(1), Rights.WRITE, time(1, tzinfo=timezone(timedelta(hours=1), "CET"))]
+    data = bytes.fromhex(
+        "93c71e0592a7446f75626c656483a66e756d62657202a46a6f6273c0a46a6f627380c7110582a65269676874"
+        "7391a557524954450200c71a0592a474696d6594a830313a30303a303000ced693a400a3434554"
+    )
+    assert CODEC.encode(value) == data
+    assert repr(CODEC.decode(data)) == repr(value)
 
 
 def test_a_large_dataclass_is_taken_apart():
@@ -201,12 +210,10 @@ async def test_a_cluster_replicates_them_from_its_first_majority_on(cluster):
 @with_cluster
 async def test_a_node_stops_before_a_type_that_it_does_not_know(cluster):
     await cluster.start(1, 2, machine=Jobs)
-    await cluster.start(3)
     await cluster[1].submit(Urgency.LOW)
-    assert (
-        "undeclared type 'Urgency'; declare it in Journal.replicated_types"
-        in await cluster.failure(3, Outdated)
-    )
+    error = await cluster.failure(3, Outdated, machine=Journal)
+    assert "undeclared type 'Urgency'; declare it in Journal.replicated_types" in error
+    assert "skip" not in error
 
 
 @pytest.mark.slow

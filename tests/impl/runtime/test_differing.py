@@ -9,6 +9,7 @@ import pytest
 from impl.host.events import Tick
 from impl.runtime.network.frames import Report
 from impl.runtime.replica.driver import Driver
+from impl.runtime.replica.inspecting import inspect_folder
 from ionian import (
     CommandFailed,
     Diverged,
@@ -178,6 +179,39 @@ async def test_the_odd_node_stops_again_until_its_code_is_mended(cluster):
     assert (await cluster.agreed())[3:] == ["odd"]
 
 
+@pytest.mark.parametrize("one_by_one", [False, True])
+@with_cluster
+async def test_a_verdict_is_lifted_when_the_others_have_rolled_back(cluster, one_by_one):
+    await cluster.start(1, 2, machine=Miscounting)
+    await cluster[1].submit("odd")
+    await cluster.agreed()
+    await stops(cluster, 3, machine=Journal)
+    assert inspect_folder(cluster.folder(3)).diverged_at == cluster.index_of(1, "odd")
+    await cluster.kill(1)
+    if one_by_one:  # node 2 still speaks for the old majority
+        await stops(cluster, 1, machine=Journal)
+    await cluster.kill(2)
+    await cluster.start(3, 1, 2)
+    assert await cluster.agreed() == ["odd"]
+    await cluster.kill(1, 2, 3)
+    assert not list(cluster.root.glob("*/diverged"))
+
+
+@with_cluster
+async def test_a_node_takes_the_state_of_a_majority_that_cannot_roll_back(cluster):
+    await cluster.start(1, 2, machine=Miscounting)
+    await cluster[1].submit("odd")
+    await cluster.agreed()
+    await stops(cluster, 3, machine=Journal)
+    assert "call snapshot() at the others" in await stops(cluster, 3, machine=Journal)
+    await cluster[1].submit("any")
+    for n in (1, 2):
+        await cluster[n].snapshot()
+    await cluster.start(3)
+    assert await cluster.agreed() == ["wrong", "any"]
+    assert inspect_folder(cluster.folder(3)).diverged_at is None
+
+
 @with_cluster
 async def test_a_replay_with_other_code_shows_even_after_all_have_restarted(cluster):
     await start_with(cluster, Journal)
@@ -217,6 +251,10 @@ async def test_all_stop_if_there_is_no_majority(cluster, size):
     index = cluster.index_of(1, "odd")
     for n in members:
         assert re.search(f"at index {index} .*cannot be in a majority", await stops(cluster, n))
+        assert inspect_folder(cluster.folder(n)).diverged_at == index
+    await cluster.start(*members, members=members)
+    assert await cluster.agreed() == ["odd"]
+    await until(lambda: not list(cluster.root.glob("*/diverged")))
 
 
 @with_cluster

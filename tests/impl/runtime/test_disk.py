@@ -55,8 +55,8 @@ class TestTheLog(StorageContract):
         return LogStorage(folder, cluster, node)
 
     def write_later_version(self, folder):
-        with pytest.MonkeyPatch.context() as patch, closing(LogStorage(folder)) as storage:
-            patch.setattr(records, "VERSION", 2)
+        with closing(LogStorage(folder)) as storage:
+            storage.log._needed_version = 3
             storage.log._replace_file()
 
 

@@ -241,8 +241,12 @@ def test_the_store_is_deterministic_and_its_snapshot_is_whole():
 
     def command(random):
         place, token = random.choice(places), random.randint(1, 9)
+        owner, other = random.choices([b"a", b"b", b"c"], k=2)
         return random.choice(
             [
+                ("take", *place, owner, 1.0, random.randint(0, 2)),
+                ("take", *place, owner, 1.0, 0, other, token, 0, other),
+                ("leave", *place, owner, random.choice(["done", "failed", "unused"])),
                 ("set", "name", "key", random.choice([None, b"a"])),
                 ("swap", "name", "key", None, b"b"),
                 ("put", "name", b"item"),

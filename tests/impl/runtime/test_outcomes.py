@@ -17,6 +17,8 @@ import msgspec
 import pytest
 
 from impl.runtime.machine import outcomes
+from impl.runtime.machine.declared import Declared
+from impl.runtime.machine.named_outcomes import NamedForms
 from tests.impl.runtime.clusters import Journal, with_cluster
 
 WORDS = ["one", "two", "three", "four", "five", "six", "seven", "eight"]
@@ -67,7 +69,7 @@ def awkward_results():
 
 
 def checksum(result):
-    return outcomes.checksum(1, [outcomes.of_result(result)])
+    return outcomes.checksum(1, [NamedForms(Declared(()), {}).of_result(result)])
 
 
 @pytest.mark.slow
@@ -117,7 +119,7 @@ def test_different_outcomes_have_different_checksums():
 
 def test_the_checksums_never_change():
     """A node of a later release would else stop during its upgrade."""
-    forms = [*map(outcomes.of_result, DIFFERENT), outcomes.of_error(KeyError())]
+    forms = [*map(outcomes.Forms().of_result, DIFFERENT), outcomes.of_error(KeyError())]
     assert outcomes.checksum(7, forms) == 1151860353
 
 

@@ -134,3 +134,12 @@ async def test_a_node_with_another_lease_is_refused(cluster):
 def test_a_wrong_lease_is_refused(tmp_path, lease, message):
     with pytest.raises((TypeError, ValueError), match=message):
         Replica(Journal(), folder=tmp_path, lease=lease)
+
+
+@in_virtual_time
+async def test_the_empty_entries_of_a_lease_are_cut_off(virtual):
+    await virtual.found(lease=Lease(0.05, 0.05), snapshot_bytes=500)
+    while virtual.status(1).last_index < 40:
+        await virtual[1].read(lambda _: None)
+        await asyncio.sleep(0.05)
+    assert virtual.status(1).snapshot_index > 20

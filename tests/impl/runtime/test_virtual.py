@@ -14,6 +14,7 @@ from impl.runtime.replica.comparison import Comparison
 from impl.runtime.replica.driver import Driver
 from impl.runtime.replica.hearing import Hearing
 from impl.runtime.replica.requests import Requests
+from impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
 from impl.runtime.testing.virtual.run import KINDS, Plan, run
 from ionian.cli.main import run as command
 from tests.impl.runtime.test_planted import plant
@@ -131,7 +132,8 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     edits, finding = UNDONE[mend]
     for edit in edits:
         plant(monkeypatch, *edit)
-    outcomes = (run(Plan(seed)) for seed in range(100))
+    faults = tuple(kind for kind in KINDS if kind not in OF_OBJECTS)  # their episode comes last
+    outcomes = (run(Plan(seed, faults=faults)) for seed in range(100))
     with pytest.raises(AssertionError, match=finding):  # noqa: PT012  # any seed may find it
         for seed, outcome in enumerate(outcomes):
             findings = outcome.error or outcome.miscounted()

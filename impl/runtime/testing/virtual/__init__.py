@@ -5,6 +5,7 @@
 - `faults.py`: what goes wrong.
 - `lasting.py`: faults that never end, before the judge of `impl/progress`.
 - `run.py`: when it does, the operator's calls, and the progress that is demanded.
+- `objects/`: a last episode, with locks, queues, restores and classes that change.
 
 Not simulated: TLS, threads that overlap with the event loop, and the time that computing takes.
 """

@@ -52,6 +52,12 @@ class Network:
         for end in list(self.ends):
             end.pump()
 
+    def hold_up(self, computer: str, seconds: float) -> None:
+        """What a computer sends on its present connections arrives late, even if it closes them."""
+        for end in self.ends:
+            if end.sockets.computer == computer:
+                end._arrives_at = max(end._arrives_at, self.loop.now + seconds)
+
     def silence(self) -> None:
         """All present connections stay open, and never carry anything again."""
         for end in self.ends:

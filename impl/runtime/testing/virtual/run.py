@@ -26,10 +26,11 @@ from impl.runtime.testing.virtual.load import Load
 from impl.runtime.testing.virtual.loop import Stuck
 from impl.runtime.testing.virtual.network import FAST
 from impl.runtime.testing.virtual.nodes import Node, Nodes
+from impl.runtime.testing.virtual.objects import episodes
 from impl.runtime.testing.virtual.store import Passenger, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")
-KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting")
+KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting", *episodes.OF_OBJECTS)
 MOST_NODES = 9
 _EPISODES = 2
 _RECOVERY = 20.0
@@ -68,6 +69,8 @@ def run(plan: Plan) -> Outcome:
         world.find(f"the event loop is stuck: {error}")
     scenario.outcome.error = next(iter(world.findings), "")
     scenario.outcome.story = world.story
+    if not world.findings:
+        episodes.play(plan.seed, plan.nodes, plan.faults, scenario.outcome)
     return scenario.outcome
 
 

@@ -1,0 +1,154 @@
+"""The forms of results in format 2. They stay the same while the user's classes change.
+
+Fields count by name, and a field that has its default does not count. So a class may gain one.
+But defaults may change too, and so may the numbers of an enum. For a declared class, the log
+therefore has a *baseline*: the first default of each field, and the first number of each member.
+"""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from enum import Enum, Flag
+from typing import Any, TypeAlias
+
+from msgspec import NODEFAULT, Struct
+
+from impl.runtime.machine import values
+from impl.runtime.machine.declared import Declared, bits_of
+from impl.runtime.machine.outcomes import AS_THEY_ARE, Forms, compared_fields, encode, is_record
+from impl.runtime.machine.records import fixed_defaults, is_fixed
+
+Baseline: TypeAlias = dict[str, bytes]
+"""By `Class.name`: an encoded form or number. It is empty for a field without a fixed default."""
+
+_DEFAULT_ITEMS = 256
+_DEFAULT_RECORDS = 32
+"""Only so much of a value is compared with a default. Records may form a large graph."""
+_EMPTY_SEQUENCE = encode(["sequence", 0, []])
+_LEAST_RECORD = len(encode(["record", "A", [], []]))
+_MOST_CLASSES = 1024
+
+
+class _TooLarge(Exception):
+    pass
+
+
+class _Field(Struct, frozen=True):
+    name: str
+    default: bytes
+
+
+class NamedForms(Forms):
+    """The forms of one node. `news` is what the baseline lacks of its classes."""
+
+    def __init__(self, declared: Declared, baseline: Baseline) -> None:
+        super().__init__()
+        self.baseline: Baseline = {}
+        self.news: Baseline = {}
+        self._declared = declared
+        self._fields: dict[type, list[_Field]] = {}
+        self._budget: int | None = None
+        """While a value is compared with a default: how many more records may be seen."""
+        self.learn(baseline)
+
+    def learn(self, news: Baseline) -> None:
+        """Take a part of the baseline from the log. The first word on each name counts."""
+        self.baseline = news | self.baseline
+        self._fields = {}
+        has_met_class = self.has_met_class
+        own = {
+            f"{kind.__name__}.{name}": data
+            for kind in self._declared.forms
+            for name, data in self._own_baseline(kind).items()
+        }
+        self.has_met_class = has_met_class
+        self.news = {name: data for name, data in own.items() if name not in self.baseline}
+
+    def _own_baseline(self, kind: type) -> Baseline:
+        if kind in self._declared.records:
+            return {field.name: field.default for field in self._fields_of(kind)}
+        members = getattr(kind, "__members__", {}) if issubclass(kind, int) else {}
+        return {name: values.encode(int(member)) for name, member in members.items()}
+
+    def _of_record(self, record: Any, room: int, depth: int) -> object:
+        if isinstance(record, type):
+            return ["object", "type"]
+        if self._budget is not None:
+            self._budget -= 1
+            if self._budget < 0:
+                raise _TooLarge
+        kind = type(record)
+        names = []
+        items = []
+        for field in self._fields.get(kind) or self._fields_of(kind):
+            item = getattr(record, field.name)
+            if not field.default or self._sketch(item, len(field.default)) != field.default:
+                names.append(field.name)
+                items.append(item)
+        return ["record", kind.__name__, names, self._forms(items, room // 2, depth)]
+
+    def _sketch(self, item: object, size: int) -> bytes:
+        """The encoded form of a value. It may be empty in place of more than `size` bytes."""
+        if type(item) in AS_THEY_ARE:
+            return encode(item)
+        if size <= len(_EMPTY_SEQUENCE) and type(item) in (list, tuple):
+            return b"" if item else _EMPTY_SEQUENCE
+        if size < _LEAST_RECORD and is_record(item):
+            return b""  # as for a link to another record whose default is None
+        if self._budget is not None:
+            return encode(self._form(item, _DEFAULT_ITEMS, 0))
+        self._budget = _DEFAULT_RECORDS
+        try:
+            return encode(self._form(item, _DEFAULT_ITEMS, 0))
+        except _TooLarge:
+            return b""
+        finally:
+            self._budget = None
+
+    def _fields_of(self, kind: type) -> list[_Field]:
+        budget, self._budget = self._budget, None  # what is cached must not decide a form
+        defaults = _defaults(kind)
+        fields = []
+        for name in sorted(compared_fields(kind)):
+            own = self._sketch(defaults[name], _DEFAULT_ITEMS) if name in defaults else b""
+            fields.append(_Field(name, self.baseline.get(f"{kind.__name__}.{name}", own)))
+        self._budget = budget
+        if len(self._fields) < _MOST_CLASSES:
+            self._fields[kind] = fields
+        return fields
+
+    def _of_member(self, member: Enum) -> object:
+        is_number = isinstance(member, int)
+        if isinstance(member, Flag):
+            bits = bits_of(member)
+            if not is_number:
+                return ["members", sorted(bits.names), bits.rest]
+            return bits.rest + sum(self._number(type(member)[name]) for name in bits.names)
+        return self._number(member) if is_number else super()._of_member(member)
+
+    def _number(self, member: Any) -> int:
+        """Not the name: a correct `restore` may bring a number back in place of a member."""
+        first = self.baseline.get(f"{type(member).__name__}.{member.name}")
+        return int(values.decode(first) if first else member)
+
+    def _of_decimal(self, number: Decimal) -> object:
+        """Not by `normalize`, which rounds."""
+        sign, digits, exponent = number.as_tuple()
+        if not isinstance(exponent, int):
+            return super()._of_decimal(number)
+        kept = bytes(digits).rstrip(b"\0")
+        return ["decimal", sign, kept, exponent + len(digits)] if kept else ["decimal"]
+
+
+def _defaults(kind: Any) -> dict[str, object]:
+    if not issubclass(kind, Struct):
+        return {name: make() for name, make in fixed_defaults(kind).items()}
+    found = {}
+    of_struct: Any = kind
+    names = reversed(of_struct.__struct_fields__)
+    for name, default in zip(names, reversed(of_struct.__struct_defaults__), strict=False):
+        if type(default).__name__ != "Factory":
+            found[name] = default
+        elif is_fixed(default.factory):
+            found[name] = default.factory()
+    return {name: default for name, default in found.items() if default is not NODEFAULT}

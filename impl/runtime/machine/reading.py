@@ -1,0 +1,59 @@
+"""How one node reads the log: in which format, with which classes, and into which forms."""
+
+from __future__ import annotations
+
+from contextvars import ContextVar
+
+from impl.runtime.formats import FIRST, SECOND
+from impl.runtime.machine.declared import Declared
+from impl.runtime.machine.entries import Batch
+from impl.runtime.machine.named_outcomes import Baseline, NamedForms
+from impl.runtime.machine.outcomes import Forms
+from impl.runtime.machine.shapes import Observed
+from impl.runtime.machine.values import Codec, codec_of
+
+
+class Reading:
+    """The format and the baseline follow from the log alone, so they are equal on all nodes."""
+
+    def __init__(self, machine: object) -> None:
+        declared = Declared(codec_of(machine).declared.forms, is_for_log=True)
+        self.format = FIRST
+        """It is SECOND once an earlier release could not follow any more."""
+        self.codec = Codec(declared)
+        self.observed = Observed(declared)
+        self.earlier_codec = Codec(self.observed)
+        """Reads what an earlier release has written."""
+        self.named_forms = NamedForms(declared, {})
+        self.forms = self._first_forms = Forms()
+        """Those of the present entry."""
+        self.fragile_index = 0
+        """The last entry whose checksum would change with the classes; 0 if there is none."""
+
+    def begin(self, batch: Batch) -> None:
+        """A batch is about to be applied."""
+        if batch.baseline:
+            self.named_forms.learn(batch.baseline)
+        is_named = SECOND in (batch.forms, self.format)
+        self.forms = self.named_forms if is_named else self._first_forms
+
+    def form_of(self, result: object, index: int) -> object:
+        """The form of a result of the present entry."""
+        forms = self.forms
+        form = forms.of_result(result)
+        if forms.has_met_class:
+            forms.has_met_class = False
+            if forms is self.named_forms:
+                self.format = SECOND
+            else:
+                self.fragile_index = index
+        return form
+
+    def restore(self, baseline: Baseline | None) -> None:
+        """Take the baseline of a snapshot. One of format 1 has none."""
+        self.format = FIRST if baseline is None else SECOND
+        self.named_forms = NamedForms(self.codec.declared, baseline or {})
+
+
+READING = ContextVar[Reading | None]("ionian.reading", default=None)
+"""That of the node which calls `apply`. The ready objects depend on the format."""

@@ -1,0 +1,115 @@
+"""Dataclasses as plain values. Fields go by name, so a class may gain some, or reorder them."""
+
+from __future__ import annotations
+
+import dataclasses
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from decimal import Decimal
+from functools import cached_property
+from inspect import get_annotations
+from typing import Any, get_type_hints
+
+_EXACT = frozenset({int, str, bytes, list, dict, set})
+_FIXED_FACTORIES = (list, dict, set, tuple, frozenset, str, bytes, int, float, bool, Decimal)
+
+
+def is_fixed(factory: Any) -> bool:
+    """Whether a factory of defaults gives the same value on all nodes."""
+    if not isinstance(factory, type) or not dataclasses.is_dataclass(factory):
+        return factory in _FIXED_FACTORIES
+    own: Any = factory
+    runs_code = hasattr(own, "__post_init__") or not own.__dataclass_params__.init
+    return not runs_code and len(fixed_defaults(own)) == len(dataclasses.fields(own))
+
+
+def fixed_defaults(kind: Any) -> dict[str, Callable[[], object]]:
+    """What makes the default of each field, as far as it is the same on all nodes."""
+    found = {}
+    for field in dataclasses.fields(kind):
+        factory: Any = field.default_factory
+        if field.default is not dataclasses.MISSING:
+            found[field.name] = _constant(field.default)
+        elif is_fixed(factory):
+            found[field.name] = factory
+    return found
+
+
+def _constant(value: object) -> Callable[[], object]:
+    return lambda: value
+
+
+class Record:
+    """One dataclass."""
+
+    def __init__(self, kind: Any) -> None:
+        self.fields = dict.fromkeys(field.name for field in dataclasses.fields(kind)).keys()
+        self._kind = kind
+        self._factories = fixed_defaults(kind)
+        self.defaults = {name: make() for name, make in self._factories.items()}
+
+    def plain(self, record: object) -> dict[str, object]:
+        """All fields. Raises TypeError if the object has more."""
+        kind = self._kind
+        attributes: dict[str, object] = getattr(record, "__dict__", {})
+        if attributes.keys() == self.fields:
+            return attributes.copy()
+        for name in attributes.keys() - self.fields:
+            if name != "__orig_class__" and type(getattr(kind, name, None)) is not cached_property:
+                lost = f"cannot replicate {kind.__name__}.{name}, which is no field"
+                raise TypeError(f"{lost}; declare it with field(init=False)")
+        return {name: getattr(record, name) for name in self.fields}
+
+    def take_defaults(self, plain: dict[str, object]) -> dict[str, object]:
+        """Move the fields that have their default out of `plain`."""
+        taken = {}
+        for name, default in self.defaults.items():
+            value = plain[name]
+            if value is default or (type(value) is type(default) and _is_same(value, default)):
+                taken[name] = plain.pop(name)
+        return taken
+
+    def make(self, plain: dict[str, object]) -> object:
+        """Not by the constructor: `__post_init__` has run already, and may change values again."""
+        if plain.keys() != self.fields:
+            for name in plain.keys() - self.fields:
+                raise ValueError(f"the class has no field {name!a:.80}")
+            for name in self.fields - plain.keys():
+                if name not in self._factories:
+                    raise ValueError(f"the new field {name} needs a fixed default")
+                plain[name] = self._factories[name]()
+        record = self._kind.__new__(self._kind)
+        for name in self.fields:
+            object.__setattr__(record, name, plain[name])
+        return record
+
+    def annotations(self) -> Iterator[object]:
+        """The types of the fields. A name that cannot be resolved hides only itself."""
+        for owner in self._kind.__mro__:
+            module = getattr(sys.modules.get(owner.__module__), "__dict__", {})
+            for name, annotation in get_annotations(owner).items():
+                overriders = self._kind.__mro__[: self._kind.__mro__.index(owner)]
+                if not any(name in get_annotations(other) for other in overriders):
+                    with suppress(AttributeError, TypeError):  # it has used a missing name
+                        yield _resolved(annotation, {**vars(owner), **module})
+
+
+def _resolved(annotation: object, names: dict[str, object]) -> object:
+    holder = type("Holder", (), {"__annotations__": {"field": annotation}})
+    while True:
+        try:
+            return get_type_hints(holder, {}, names)["field"]
+        except NameError as error:  # as for a class within a function; the user declares that
+            if error.name is None or error.name in names:
+                return None
+            names[error.name] = list  # it takes arguments and `|`, and declares nothing
+
+
+def _is_same(value: object, default: object) -> bool:
+    if type(value) in _EXACT:  # a default of these containers is empty
+        return value == default
+    try:
+        return value == default and repr(value) == repr(default)  # 2.50 is not 2.5
+    except ArithmeticError:  # a signalling NaN
+        return False

@@ -1,0 +1,115 @@
+"""What a member can read. It announces the shapes of its classes, and its time zones."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Collection
+from datetime import datetime, time
+from enum import Enum, Flag
+from typing import Any, Literal
+
+from msgspec import Struct, msgpack
+from msgspec.structs import replace
+
+from impl.runtime.errors import Unreadable
+from impl.runtime.machine import zones
+from impl.runtime.machine.declared import Bits, Declared
+
+MAX_ANNOUNCED = 64 << 10
+"""Bytes, compressed. They must fit into a greeting."""
+
+
+class Shape(Struct, frozen=True, array_like=True):
+    """A class, as far as it decides what can be read."""
+
+    kind: Literal["record", "enum", "flag", "moment", "other"]
+    names: frozenset[str] = frozenset()
+    """Its fields or members. For a moment, the machine's zones."""
+    required: frozenset[str] = frozenset()
+    """The fields without a fixed default."""
+
+
+def shapes_of(declared: Declared) -> dict[str, Shape]:
+    """The shapes by the names of their classes."""
+    return {kind.__name__: _shape(kind, declared) for kind in declared.forms}
+
+
+def _shape(kind: type, declared: Declared) -> Shape:
+    if record := declared.records.get(kind):
+        fields = frozenset(record.fields)
+        return Shape("record", fields, fields.difference(record.defaults))
+    if issubclass(kind, Enum):
+        return Shape("flag" if issubclass(kind, Flag) else "enum", frozenset(kind.__members__))
+    return Shape("moment", zones.available()) if kind in (datetime, time) else Shape("other")
+
+
+def announce(declared: Declared) -> bytes:
+    """The shapes as bytes. Raises TypeError if they are too many."""
+    data = zlib.compress(msgpack.encode(shapes_of(declared), order="deterministic"))
+    if len(data) > MAX_ANNOUNCED:
+        size = f"the names in replicated_types take {len(data)} bytes"
+        raise TypeError(f"{size}, and the limit is {MAX_ANNOUNCED}; use texts for the largest enum")
+    return data
+
+
+def announced(data: bytes) -> dict[str, Shape]:
+    """The shapes in these bytes."""
+    return msgpack.decode(zlib.decompress(data), type=dict[str, Shape])
+
+
+class Foreign(Declared):
+    """The classes of another member. It makes no values, but fails where that member would."""
+
+    def __init__(self, shapes: dict[str, Shape], own: dict[str, Shape]) -> None:
+        super().__init__(())
+        self._shapes = shapes
+        self._own = own
+
+    def fields_of(self, name: str) -> Collection[str]:
+        """The fields that the member's class has."""
+        return self._shapes[name].names if name in self._shapes else ()
+
+    def make(self, name: str, plain: Any) -> object:
+        """Raise Unreadable with what the member lacks."""
+        shape = self._shapes.get(name)
+        own = self._own[name]
+        if shape is None or shape.kind != own.kind:
+            raise Unreadable(f"lacks the type {name}")
+        if shape.kind == "moment" and plain[2] in own.names and plain[2] not in shape.names:
+            raise Unreadable(f"lacks the time zone {plain[2]}", fix="install tzdata there")
+        used: Collection[str] = ()
+        if shape.kind == "record":
+            used = plain
+        elif shape.kind == "enum":
+            used = [plain]
+        elif type(plain) is Bits:
+            used = plain.names
+        for lacking in sorted(set(used) - shape.names):
+            raise Unreadable(f"lacks {name}.{lacking}")
+        for needed in sorted(shape.required.difference(used)):
+            raise Unreadable(f"needs {name}.{needed}", fix="give that field a fixed default")
+        return object()
+
+
+class Observed(Declared):
+    """Reads what an earlier release wrote. It announces nothing, but its values show its fields."""
+
+    def __init__(self, declared: Declared) -> None:
+        super().__init__(())
+        self._declared = declared
+        self._fields: dict[str, frozenset[str]] = {}
+
+    def fields_of(self, name: str) -> Collection[str]:
+        """The fields that this node's class has."""
+        return self._declared.fields_of(name)
+
+    def make(self, name: str, plain: object) -> object:
+        """The value with this form. Raises Unreadable."""
+        if type(plain) is dict:
+            self._fields[name] = frozenset(plain)
+        return self._declared.make(name, plain)
+
+    def guess(self, own: dict[str, Shape]) -> dict[str, Shape]:
+        """The shapes of that release: this node's, unless a value has shown others."""
+        seen = self._fields.copy().items()  # a thread may be restoring a snapshot
+        return own | {name: replace(own[name], names=names) for name, names in seen if name in own}

@@ -1,0 +1,78 @@
+"""Judges what the users of locks and queues see.
+
+The shop itself finds late commands, and `Nodes` finds a healthy node that stops.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+
+from impl.runtime.errors import NotApplied
+from impl.runtime.objects.access import Home
+from impl.runtime.objects.handles import Lock, Queue
+from impl.runtime.testing.virtual.life import World
+
+NAME = "work"
+"""That of the workers' lock, and of their queue."""
+_MOST_COMMANDS = 4
+"""For one item: to put it, to stand in line, to take it and to end the claim."""
+
+
+@dataclass(eq=False)
+class _Holder:
+    what: str
+    forgotten_at: float | None = None
+    """When a restore erased its claim. It cannot know that before its next renewal."""
+
+
+class Judge:
+    """Claims last `seconds`."""
+
+    def __init__(self, world: World, seconds: float) -> None:
+        self.seconds = seconds
+        self.promised: set[int] = set()
+        """The items that were acknowledged."""
+        self.done: set[int] = set()
+        self._world = world
+        self._holders: list[_Holder] = []
+
+    @contextmanager
+    def holding(self, what: str) -> Iterator[None]:
+        """Around the block of a claim."""
+        if any(other.what == what and other.forgotten_at is None for other in self._holders):
+            self._world.find(f"{what} has two holders")
+        holder = _Holder(what)
+        self._holders.append(holder)
+        try:
+            yield
+        finally:
+            self._holders.remove(holder)
+            since = holder.forgotten_at
+            if since is not None and self._world.loop.now > since + self.seconds:
+                self._world.find(f"a holder of {what} runs on, although a restore erased its claim")
+
+    def restored(self, promised: set[int]) -> None:
+        """The cluster goes back to a time without claims, at which these items were promised."""
+        self.promised = promised
+        for holder in self._holders:
+            holder.forgotten_at = self._world.loop.now
+
+    def count(self, commands: int, items: int, waiters: int) -> None:
+        """So many commands have served so many items."""
+        if commands > _MOST_COMMANDS * items:
+            self._world.find(f"{items} items cost {commands} commands, with {waiters} waiters")
+
+    async def close(self, home: Home, patience: float) -> None:
+        """All workers have ended. Those that could not withdraw need `patience` seconds."""
+        try:
+            await Lock(home, NAME).acquire(timeout=patience)
+        except NotApplied:
+            self._world.find("the lock is claimed, but has no holder")
+        with suppress(NotApplied):
+            while self.promised - self.done:
+                async with Queue(home, NAME, int).take(timeout=patience) as item:
+                    self.done.add(item)
+        for item in sorted(self.promised - self.done):
+            self._world.find(f"item {item} is lost, or is claimed but has no holder")

@@ -1,0 +1,71 @@
+"""The ready objects, and a typed command whose classes change from generation to generation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import make_dataclass
+from enum import Flag
+from functools import cache
+from random import Random
+from typing import Any
+
+from impl.runtime.machine.long_work import Copy, LongWork
+from impl.runtime.objects.store import Objects
+
+
+@cache
+def order_class(generation: int) -> Any:
+    """Each has another field and another member of its `Flag`, other defaults and a new order."""
+    random = Random(generation)
+    names = [f"RIGHT_{number}" for number in range(generation + 1)]
+    rights = Flag("Rights", names[::-1])  # type: ignore[misc]  # made at run time
+    fields: list[Any] = [("writer", str), ("number", int), ("right", rights), ("meaning", str)]
+    fields += [(f"extra_{number}", int, 0) for number in range(generation)]
+    fields.append(("size", int, generation))
+    random.shuffle(fields)
+    return make_dataclass("Order", fields, namespace={"rights": rights}, frozen=True, kw_only=True)
+
+
+def draw_order(generation: int, writer: str, number: int, random: Random) -> object:
+    """Some use what earlier generations lack."""
+    kind = order_class(generation)
+    right = random.choice(list(kind.rights))
+    extra = {f"extra_{generation - 1}": int(random.random() < 0.3)}
+    return kind(writer=writer, number=number, right=right, meaning=right.name, **extra)
+
+
+class Shop(Objects):
+    """It keeps the last order of each writer. `find` is told what must not happen."""
+
+    def __init__(self, find: Callable[[str], None], generation: int) -> None:
+        super().__init__()
+        self.replicated_types = [order_class(generation)]
+        self.orders: dict[str, Any] = {}
+        self.commands = 0
+        """Those of this life."""
+        self.is_slow = False
+        self._find = find
+
+    def apply(self, command: Any) -> object:
+        """Execute a command of a handle, or an order."""
+        self.commands += 1
+        result = super().apply(command) if isinstance(command, tuple) else self._order(command)
+        return LongWork(lambda: result) if self.is_slow else result
+
+    def _order(self, order: Any) -> object:
+        last = self.orders.get(order.writer)
+        if last is not None and last.number >= order.number:
+            self._find(f"command {order.number} of {order.writer} is applied after {last.number}")
+        if order.right.name != order.meaning:
+            self._find(f"the flag {order.meaning} is read as {order.right.name}")
+        self.orders[order.writer] = order
+        return order
+
+    def snapshot(self) -> Copy:
+        """The whole state."""
+        return Copy([super().snapshot().state, dict(self.orders)])
+
+    def restore(self, state: list[Any]) -> None:
+        """Take the whole state."""
+        objects, self.orders = state
+        super().restore(objects)
