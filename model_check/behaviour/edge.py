@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from model_check.behaviour.caveats import Caveat
+from model_check.behaviour.wording import listed
 from spec.language import Protocol, ir
 from spec.language.edge.flow import continued, sort_of_sum
 from spec.language.edge.steps import explicit
-from spec.language.types import SortType
+from spec.language.types import SortType, Type, is_ordered
 
 
 def guard_follows_store(protocol: ir.ProtocolIR, action: ir.Action) -> bool:
@@ -34,6 +36,27 @@ def exceeding(protocol: ir.ProtocolIR, *actions: ir.Action) -> dict[str, set[Sor
         for name, sorts in explicit(protocol, action).exceeding.items():
             found.setdefault(name, set()).update(sorts)
     return found
+
+
+def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Caveat]:
+    """The endless runs that no scope holds, such as those of proposers that outbid each other.
+
+    `leaving` are the actions of which a step has left the scope.
+    """
+    stored = exceeding(spec, *(action for action in spec.actions if action.name in leaving))
+    sorts = {s for name in stored if spec.variable(name).kind != "history" for s in stored[name]}
+    if names := sorted(map(str, sorts.union(*map(_chosen_by_order, spec.actions)))):
+        what = f"liveness is not judged for runs that leave the scope of {listed(names)}"
+        yield Caveat("skipped", what)
+
+
+def _chosen_by_order(action: ir.Action) -> set[Type]:
+    """The sorts in which an action may climb without a sum: it chooses an element, and compares."""
+    tests = (node for node in ir.walk(action) if isinstance(node, ir.Compare))
+    ordered = {test.left.type for test in tests if test.operator not in ("==", "!=")}
+    ordered |= {node.of.type for node in ir.walk(action) if isinstance(node, ir.Ordinal)}
+    ordered |= sorts_passed(action)
+    return {binder.type for binder in action.parameters if is_ordered(binder.type)} & ordered
 
 
 def growing_history(protocol: ir.ProtocolIR) -> dict[str, set[SortType]]:

@@ -6,18 +6,17 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.edge import exceeding, sorts_passed
+from model_check.behaviour.edge import sorts_passed, unjudged_runs
 from model_check.behaviour.evaluation import DEADLOCK
 from model_check.behaviour.fairness import Fairness, fair_actions
 from model_check.behaviour.gate import NO_PROPERTY, no_step
 from model_check.behaviour.no_effect import misspelled_settings
 from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import scope_option
-from model_check.behaviour.wording import counted, listed
+from model_check.behaviour.wording import counted
 from model_check.explore.ladder import Ladder
-from spec.language import Protocol, ir
+from spec.language import Protocol
 from spec.language.protocol import sort_option
-from spec.language.types import Type, is_ordered
 
 if TYPE_CHECKING:
     from model_check.explore.result import Result
@@ -76,24 +75,9 @@ def cut_short(result: Result) -> tuple[Caveat, ...]:
 
 
 def runs_beyond(result: Result) -> Iterator[Caveat]:
-    """The endless runs that no scope holds, such as those of proposers that outbid each other."""
-    if not result.temporal or result.origin.protocol is None:
-        return
-    spec = result.origin.protocol.ir
-    stored = exceeding(spec, *(a for a in spec.actions if a.name in result.left_scope))
-    sorts = {s for name in stored if spec.variable(name).kind != "history" for s in stored[name]}
-    if names := sorted(map(str, sorts.union(*map(_chosen_by_order, spec.actions)))):
-        what = f"liveness is not judged for runs that leave the scope of {listed(names)}"
-        yield Caveat("skipped", what)
-
-
-def _chosen_by_order(action: ir.Action) -> set[Type]:
-    """The sorts in which an action may climb without a sum: it chooses an element, and compares."""
-    tests = (node for node in ir.walk(action) if isinstance(node, ir.Compare))
-    ordered = {test.left.type for test in tests if test.operator not in ("==", "!=")}
-    ordered |= {node.of.type for node in ir.walk(action) if isinstance(node, ir.Ordinal)}
-    ordered |= sorts_passed(action)
-    return {binder.type for binder in action.parameters if is_ordered(binder.type)} & ordered
+    """The endless runs that a verdict on liveness has not seen."""
+    if result.temporal and result.origin.protocol is not None:
+        yield from unjudged_runs(result.origin.protocol.ir, result.left_scope)
 
 
 def never_taken(result: Result) -> tuple[Caveat, ...]:

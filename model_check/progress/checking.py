@@ -9,12 +9,13 @@ from __future__ import annotations
 import itertools
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import networkx as nx
 
 from model_check.behaviour.caveats import Caveat, naming, not_covered
+from model_check.behaviour.edge import unjudged_runs
 from model_check.behaviour.evaluation import guarded
 from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.spec_caveats import class_caveats, removed_rules
@@ -57,6 +58,8 @@ class Checked(Judged):
     is_complete: bool = False
     stopped: str = ""
     seconds: float = 0.0
+    left_scope: set[str] = field(default_factory=set)
+    """The actions of which a step would leave the scope."""
 
     @property
     def lasso(self) -> Lasso | None:
@@ -77,6 +80,7 @@ class Checked(Judged):
         found = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
         if self.lasso is None:
             found += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
+            found += (replace(c, routine=True) for c in unjudged_runs(protocol.ir, self.left_scope))
             lasting = (prop.name for prop in protocol.ir.of_kind("eventually_always"))
             found += not_covered("skipped", "safety", *lasting)
         return tuple(found)
@@ -125,6 +129,8 @@ def check_progress(
     try:
         graph = _Graph(with_all_variables(protocol), max_states)
         result.states, result.is_complete = len(graph.states), len(graph.edges) == len(graph.states)
+        edges = itertools.chain.from_iterable(graph.edges)
+        result.left_scope = {edge.step.action for edge in edges if edge.target == _OUTSIDE}
         for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
             show(f"looking at the fair runs of {theorem.name}")
             if result.is_complete:

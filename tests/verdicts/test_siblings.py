@@ -76,10 +76,10 @@ def test_weights_must_allow_a_quorum(ionian):
 
 
 @pytest.mark.parametrize("command", ["check", "bmc --depth 2"])
-def test_the_order_of_a_built_set_is_no_internal_error(command, ionian, changed):
+def test_the_order_of_a_built_set_does_not_matter_to_a_sum(command, ionian, changed):
     path = changed("edge_symmetry.py", {SUM: "any(t + 1 == 2 for t in {Term(1), Term(8)})"})
     status, text = ionian(f"{command} {path} --terms 9")
-    assert (status, "write `int(x) + 1`" in text) == (2, True)
+    assert (status, "VIOLATED fine" in text) == (1, True)
 
 
 @pytest.mark.parametrize("order", ["abc", "cba"])
@@ -96,13 +96,13 @@ def test_a_leader_has_the_older_entries_committed_in_its_term(
 
 
 @pytest.mark.parametrize(
-    ("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 3), ("induct", 3)]
+    ("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 1), ("induct", 1)]
 )
 def test_a_solver_does_not_pass_a_violation_behind_a_sum(command, status, ionian, changed):
     edits = {"tries + 1 <= 2": "tries + 2 <= 3", "action, ": "action, invariant, "}
     few = "\n    @invariant\n    def few(self) -> bool:\n        return self.tries < 2\n"
     found, text = ionian(f"{command} {changed('guard_after_sum.py', edits, few)}")
-    assert (found, "few fails after retry()" in text) == (status, status == 3)
+    assert (found, "VIOLATED few" in text) == (status, status == 1)
 
 
 def test_a_sort_that_only_a_mapping_uses_is_refused(ionian, lock):

@@ -1,7 +1,11 @@
 """Neither a sum nor history is a guard: a mistake at the last element of a sort is found."""
 
+import shutil
+from pathlib import Path
+
 import pytest
 
+STORED = Path(__file__).parents[1] / "data" / "stored" / "d62713c0"
 FOLLOWING = "self.head = self.following()"
 LAST_TRY = "if self.failures + 1 > 2:"
 RECORDED = "self.first_silent = max(self.first_silent, n + 1)"
@@ -118,9 +122,10 @@ def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, change
     assert (found, said in text) == (status, True), text
 
 
-def test_liveness_names_the_runs_that_leave_the_scope(ionian, changed):
+@pytest.mark.parametrize("command", [PLAIN, "check --progress"])
+def test_liveness_names_the_runs_that_leave_the_scope(command, ionian, changed):
     path = changed("sum_poll.py", {"min(self.delay + 1, Delay(2))": "self.delay + 1"})
-    status, text = ionian(f"{PLAIN} {path}")
+    status, text = ionian(f"{command} {path}")
     assert (status, "not judged for runs that leave the scope of Delay" in text) == (0, True), text
 
 
@@ -148,3 +153,10 @@ def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):
 
 def test_bmc_says_that_it_covers_no_deadlocks(judged):
     assert "not covered: deadlocks" in judged("bmc sum_tries.py --depth 2")[1]
+
+
+def test_a_saved_search_that_lacks_steps_is_not_green(ionian, tmp_path):
+    """0.3.0 has saved the whole search, without the last step."""
+    folder = shutil.copytree(STORED / "tries-search", tmp_path / "search")
+    status, text = ionian(f"check sum_tries.py --resume {folder}")
+    assert (status, "searched again without the folder" in text) == (1, True), text
