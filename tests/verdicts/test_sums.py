@@ -76,6 +76,13 @@ def test_a_sequence_may_be_too_long_within_a_step(command, ionian, changed):
     assert (status, "VIOLATED lock_is" in text, "warning" in text) == (1, True, False), text
 
 
+def test_the_interpreter_takes_over_where_a_position_needs_room(ionian, changed):
+    wraps = "self.head += 1\n        if self.head == len(Slot):\n            self.head = Slot(0)"
+    path = changed("sum_slots.py", {FOLLOWING: wraps, "Ordered": "Position"})
+    status, text = ionian(f"check {path}:Buffer")
+    assert (status, "has no room for this value" in text) == (1, True), text
+
+
 def test_an_entry_beyond_the_scope_is_undefined(ionian, changed):
     wraps = "self.head = Slot(0) if self.unread[self.head + 1] else self.following()"
     status, text = ionian(f"check {changed('sum_slots.py', {FOLLOWING: wraps})}:Buffer")

@@ -13,9 +13,10 @@ from model_check.explore.native.generating.expressions import Translator
 from model_check.explore.native.generating.layout import WORD_BITS, Slot
 from model_check.explore.native.generating.ranges import check_ranges
 from spec.language import ir
+from spec.language.edge.flow import sort_of_sum
 from spec.language.edge.steps import explicit, history_checks
 from spec.language.errors import short_path
-from spec.language.types import BOOL, INT, MapType, SetType
+from spec.language.types import BOOL, INT, MapType, SetType, Type
 
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")
@@ -67,13 +68,13 @@ class ActionTranslator(Translator):
         self.number, self.copied, self.fair = number, False, fair
         self.arguments: dict[str, str] = {}
         """The code for each parameter. A procedure has names of its own."""
-        self.lacks_room = False
-        """Whether each sum must fit, as in a search of an earlier release (`earlier_edge.py`)."""
+        self.tight: set[Type] = set()
+        """The sorts in which the action may need more room than the layout has."""
 
     def value(self, e: ir.Expr) -> str:
         """Source of an expression's value."""
-        if self.lacks_room and ir.is_sum(e):
-            self._Within(ir.Within(values=(), condition=ir.Fits(type=BOOL, of=e), of_history=False))
+        if self.tight and ir.is_sum(e) and sort_of_sum(e) in self.tight:
+            self._undefined_if(f"not {self.value(ir.Fits(type=BOOL, of=e))}", e.place, "pass")
         return super().value(e)
 
     def _Within(self, s: ir.Within) -> None:
@@ -111,9 +112,8 @@ class ActionTranslator(Translator):
 
     def write(self, act: ir.Action) -> None:
         """Write the body of the action's function."""
-        protocol = self.layout.protocol
-        edge = explicit(protocol.ir, act)
-        self.lacks_room = bool(edge.roomy) and self.layout.coded == protocol.context.sizes
+        edge = explicit(self.layout.protocol.ir, act)
+        self.tight = {sort for sort in edge.roomy if sort.cls in self.layout.tight}
         act = replace(act, body=edge.body)
         check_ranges(self.layout, [act])
         self._count(act)

@@ -29,8 +29,10 @@ from typing import Any, cast
 
 from model_check.explore.contract import NotCompilable
 from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from spec.language import Protocol, ScopeError, Seq, State, Window
+from spec.language import Protocol, ScopeError, Seq, State, Window, ir
+from spec.language.edge.flow import sort_of_sum
 from spec.language.edge.room import sizes_with_room, too_much_room
+from spec.language.edge.steps import explicit
 from spec.language.errors import short_path
 from spec.language.ir import Variable
 from spec.language.types import (
@@ -104,7 +106,18 @@ class Layout:
         spec, context = self.protocol.ir, self.protocol.context
         if place := too_much_room(spec, context):
             raise self._too_large(f"the value at {short_path(str(place))} may lie far beyond it")
-        self.coded = sizes_with_room(spec, context) | self.coded
+        given, needed = self.coded, sizes_with_room(spec, context)
+        try:
+            self._place_with_room_for([a for a in spec.actions if _uses_room(spec, a)], given)
+        except NotCompilable:
+            self._place_with_room_for([], given)
+        self.tight = {cls for cls, size in needed.items() if self.coded[cls] < size}
+        """The sorts that lack room. If a step does need it, the interpreter takes over."""
+
+    def _place_with_room_for(self, actions: list[ir.Action], given: dict[type, int]) -> None:
+        part = replace(self.protocol.ir, actions=tuple(actions))
+        self.coded = sizes_with_room(part, self.protocol.context) | given
+        self.slots, self.fixed_words = {}, 0
         self._place()
 
     def _too_large(self, found: str) -> ScopeError:
@@ -452,3 +465,13 @@ class Layout:
                 for k, c in zip(keys, codes, strict=True)
             }
         )
+
+
+def _uses_room(spec: ir.ProtocolIR, action: ir.Action) -> bool:
+    """Whether an action is likely to use room, which makes every row longer.
+
+    A sum of positions seldom does, because their sort has a position after the longest sequence.
+    """
+    roomy = explicit(spec, action).roomy
+    sums = (e for e in ir.leaving_scope(action) if sort_of_sum(e) in roomy) if roomy else ()
+    return not all(isinstance(e.type, SortType) and e.type.position for e in sums)

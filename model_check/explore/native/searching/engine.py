@@ -191,6 +191,9 @@ class Engine:
     def undefined(self, notes: Words, state: State) -> IonianError:
         """The error for an expression without a value that CPython did not find."""
         place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
+        if self.layout.tight:
+            found = "the native engine has no room for this value beyond the scope"
+            return NotCompilable(f"{short_path(str(place))}: {found}")
         return NotCompilable(
             f"{short_path(str(place))}: the native engine finds no value here, but CPython does"
         )
