@@ -55,19 +55,33 @@ def despite_history(
     lost = _reading(protocol, evaluated, overflows)
     if free is not None and (free.trace or free.stopped or free.hidden or not lost):
         return free
+    found = _bounded(protocol, run, start)
+    claims = [each.name for each in lost if _kind(each) != "witness"]
+    if free is not None and not claims:
+        reached = vars(found)["witnesses"] if found is not None else {}
+        vars(free)["witnesses"] |= {each.name: reached.get(each.name) for each in lost}
+        return free
+    # As a plain variable, history counts for fairness. So only the first search judges the rest.
+    judged = {each.name for each in evaluated if each not in lost}
+    if found is None or (free is not None and found.property in judged):
+        found = free
+    if found is None:
+        raise overflows[0]
+    if found.trace is None:
+        found.hidden = f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}"
+    return found
+
+
+def _bounded(protocol: Protocol, run: Callable[[Attempt], R], start: Trace | None) -> R | None:
+    """The search of the runs whose history fits. None if there is no such run."""
     bound = history_as_bound(type(protocol))(
         protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems
     )
+    if start is None and not bound.initial_states():
+        return None
     found = run(Attempt(bound, start))
     found.origin = Origin.of(protocol)
-    if found.trace is not None:
-        found.trace = replace(found.trace, origin=found.origin)
-    elif claims := [each.name for each in lost if _kind(each) != "witness"]:
-        found.hidden = f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}"
-    elif free is not None:
-        reached = vars(found)["witnesses"]
-        vars(free)["witnesses"] |= {each.name: reached.get(each.name) for each in lost}
-        return free
+    found.trace = found.trace and replace(found.trace, origin=found.origin)
     return found
 
 

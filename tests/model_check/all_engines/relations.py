@@ -1,6 +1,6 @@
 """Runs one command on a random spec and on a rewriting of it. Both must give the same answer.
 
-python tests/model_check/all_engines/relations.py 0 3000
+python tests/model_check/all_engines/relations.py 0 3000 [additions]
 """
 
 from __future__ import annotations
@@ -203,12 +203,12 @@ def compare(seed: int, folder: Path, command: str = "", ways=REWRITINGS) -> Comp
     return Comparison(seed, rewriting, command, *answers)
 
 
-def main(first: int, end: int) -> int:
+def main(first: int, end: int, ways=REWRITINGS) -> int:
     """Print each difference, then how many comparisons had each command and verdict."""
     counts = Counter()
     for seed in range(first, end):
         with tempfile.TemporaryDirectory() as folder:
-            found = compare(seed, Path(folder), ways=REWRITINGS | ADDITIONS)
+            found = compare(seed, Path(folder), ways=ways)
         counts.update(
             [
                 found.command,
@@ -225,4 +225,4 @@ def main(first: int, end: int) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*map(int, sys.argv[1:])))
+    sys.exit(main(*map(int, sys.argv[1:3]), ADDITIONS if sys.argv[3:] else REWRITINGS))
