@@ -37,7 +37,7 @@ from model_check.symbolic.values.lists import (
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.streams import Derived, Stream
-from model_check.symbolic.values.tables import Dict, FrozenSet, Set, Table, members_of
+from model_check.symbolic.values.tables import Dict, FrozenSet, Set, Table, members_of, to_iterate
 from model_check.symbolic.values.terms import (
     INDEX,
     Bool,
@@ -406,8 +406,8 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (zip, _zip),
     (enumerate, _enumerate),
     (reversed, _reversed),
-    (tuple, lambda values=(): tuple(item for item in resolve(values))),
-    (list, lambda values=(): List(content_of(values))),
+    (tuple, lambda values=(): tuple(item for item in to_iterate(values))),
+    (list, lambda values=(): List(content_of(to_iterate(values)))),
     (deque, lambda values=(): Deque(content_of(values))),
     (set, lambda values=(): Set(members_of(values))),
     (frozenset, lambda values=(): FrozenSet(members_of(values))),

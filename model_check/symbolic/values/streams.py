@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Self
 
-from model_check.symbolic.values.choices import Case, joined, resolve, truth
+from model_check.symbolic.values.choices import Case, joined, truth
 from model_check.symbolic.values.crowds import Crowd
 from model_check.symbolic.values.lists import Deque, Items, List, Mutable, Range, is_open, items_of
 from model_check.symbolic.values.rows import Rows
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import Table, cases_in
+from model_check.symbolic.values.tables import Table, cases_in, to_iterate
 from model_check.symbolic.values.terms import INDEX, Int, Opaque, Symbolic, all_of
 
 Function = Callable[[Any], Any]
@@ -46,7 +46,7 @@ class Stream(Mutable):
         keep: Function | None = None,
     ) -> None:
         super().__init__()
-        self.source: Any = resolve(source)
+        self.source: Any = to_iterate(source)
         if type(self.source) is Stream and self.source.is_open():
             self.source = Derived(lambda items: items, self.source)
         self.make = make

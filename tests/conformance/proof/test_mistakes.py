@@ -377,7 +377,7 @@ BEYOND_THE_MODELS = [
         Edit(
             "raft.core",
             "if sender not in self._peers and",
-            "if sender not in self._peers and sender != 4 and",
+            "if sender not in self._peers and not sender == 4 != self.id and",
         ),
         "RequestVote, not leading",
         "Raft.voted_for may hold a value outside its shape",

@@ -55,6 +55,7 @@ REFUSED = [
     "try: xs.extend(d[n] for n in (a, b))\nexcept KeyError: return xs",
     "t = s\nt |= d.keys()\nreturn s",
     "return list({b + 1, a})",
+    "NAMES = {'x', 'y'}---return list(NAMES)",
     "x = 0\nf = lambda: x\nfor x in xs:\n if f(): return 1\nreturn 0",
     "return isinstance(d.values(), collections.abc.Sized)",
     "return type(iter(xs)) is type(iter(s))",
