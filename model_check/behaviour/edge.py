@@ -45,18 +45,28 @@ def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Cav
     """
     stored = exceeding(spec, *(action for action in spec.actions if action.name in leaving))
     sorts = {s for name in stored if spec.variable(name).kind != "history" for s in stored[name]}
-    if names := sorted(map(str, sorts.union(*map(_chosen_by_order, spec.actions)))):
+    chosen = set[Type]().union(*map(_chosen_by_order, spec.actions))
+    steps = (node for node in ir.walk_all(spec.actions) if isinstance(node, ir.Shift))
+    rings = {step.type for step in steps if ir.wraps_around(step)}
+    if names := sorted(map(str, sorts | (chosen - rings))):
         what = f"liveness is not judged for runs that leave the scope of {listed(names)}"
         yield Caveat("skipped", what)
 
 
 def _chosen_by_order(action: ir.Action) -> set[Type]:
-    """The sorts in which an action may climb without a sum: it chooses an element, and compares."""
-    tests = (node for node in ir.walk(action) if isinstance(node, ir.Compare))
-    ordered = {test.left.type for test in tests if test.operator not in ("==", "!=")}
-    ordered |= {node.of.type for node in ir.walk(action) if isinstance(node, ir.Ordinal)}
-    ordered |= sorts_passed(action)
-    return {binder.type for binder in action.parameters if is_ordered(binder.type)} & ordered
+    """The sorts in which an action may climb by choice: it compares an argument with the state."""
+    own = {binder.name for binder in action.parameters}
+    compared: set[Type] = set()
+    for test in ir.walk(action):
+        if isinstance(test, ir.Compare):
+            parts = [part for part in ir.walk(test) if isinstance(part, ir.Expr)]
+            adds = any(ir.is_sum(part) or isinstance(part, ir.Arithmetic) for part in parts)
+            if adds or test.operator not in ("==", "!="):
+                held = (p for p in parts if isinstance(p, ir.Read | ir.Field | ir.Unwrap | ir.Name))
+                compared |= {
+                    p.type for p in held if not isinstance(p, ir.Name) or p.name not in own
+                }
+    return {binder.type for binder in action.parameters if is_ordered(binder.type)} & compared
 
 
 def growing_history(protocol: ir.ProtocolIR) -> dict[str, set[SortType]]:

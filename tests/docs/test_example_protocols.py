@@ -25,6 +25,8 @@ REMOVALS = [
     for removal in re.findall(r'"(.*?)": `(\w+)`', rules)
 ]
 SPECS = sorted(set(FOLDER.glob("*.py")) - set(FOLDER.glob("*_proof.py")))
+CHOOSING = ("lamport_mutex.py", "paxos_commit.py", "snapshot.py")
+"""These compare a chosen element with their state, so a larger scope may have longer runs."""
 QUICK = 500
 """Up to so many states, an example belongs to the default tests."""
 
@@ -65,7 +67,9 @@ def test_each_is_short_and_complete(path):
 def test_it_holds_and_needs_its_fairness(name):
     protocol = example(name)()
     result = check(protocol, engine=engine(name))
-    findings = [caveat for caveat in result.caveats if not caveat.routine]
+    beyond = [caveat for caveat in result.caveats if "runs that leave the scope" in caveat.what]
+    assert bool(beyond) == (bool(result.left_scope) or name in CHOOSING)
+    findings = [caveat for caveat in result.caveats if not caveat.routine and caveat not in beyond]
     assert (result.verdict, result.distinct_states, findings) == ("holds", STATES[name], [])
     fair = tuple(Fairness(protocol).declared)
     assert check(protocol, engine=engine(name), unfair=fair).verdict == "violated"

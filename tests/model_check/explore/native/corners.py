@@ -173,7 +173,7 @@ class LeavesInLoop(Climb):
         require(all(self.height[n] == 1 for n in Node))
         for n in Node:
             self.height[n] = self.height[n] + 1
-            self.height[n] = self.low - 1
+            require(self.low - 1 == self.low)
 
 
 class LeavesInLaterTurn(Climb):
@@ -199,8 +199,8 @@ class FailsInInnerLoop(Climb):
             self.height[n] = self.low - 1
 
 
-class LeavesInQuantifier(Climb):
-    """A quantifier leaves the scope; the rest of its statement is undefined."""
+class SumInQuantifier(Climb):
+    """A sum in a quantifier exceeds the scope; the rest of its statement is undefined."""
 
     @action
     def guards(self) -> None:
@@ -225,7 +225,7 @@ class LeavesInQuantifier(Climb):
 
 
 class LeavesAfterUndefined(Climb):
-    """The undefined side stands first: CPython never comes to the side that leaves the scope."""
+    """The undefined side is first: CPython never comes to the side that exceeds the scope."""
 
     @action
     def greater(self, n: Node) -> None:
@@ -239,7 +239,7 @@ class SpliceInOrder(Climb):
 
     @action
     def splice(self) -> None:
-        """The position is undefined, the window leaves the scope."""
+        """The position is undefined, the window exceeds the scope."""
         self.tape = self.tape.splice(
             self.tape.last - 1,
             self.tape.append(self.low).append(self.low).window(self.tape.last, self.tape.last),
@@ -314,6 +314,5 @@ DEFINED = (
     "LeavesInLoop",
     "LeavesInLaterTurn",
     "FailsInInnerLoop",
-    "LeavesInQuantifier",
 )
-UNDEFINED = ("LeavesAfterUndefined", "SpliceInOrder", "FieldOfNone")
+UNDEFINED = ("SumInQuantifier", "LeavesAfterUndefined", "SpliceInOrder", "FieldOfNone")
