@@ -30,7 +30,7 @@ ELECTION_TIMEOUT = 1.0
 VALUE_BYTES = 200
 LONGEST = 600
 SPAWN = multiprocessing.get_context("spawn")
-RELEASE = "195e72b9"
+RELEASE = "d62713c0"
 _ARCHIVE = ROOT / "tests" / "data" / "stored" / RELEASE / "impl.tar.xz"
 
 
@@ -110,12 +110,6 @@ class Node:
         await self.replica.snapshot()
         return time.process_time() - began
 
-    async def backup(self, file: str) -> float:
-        """The same for a backup, which has the same form. The release has no snapshot on demand."""
-        began = time.process_time()
-        await self.replica.backup(file)
-        return time.process_time() - began
-
     async def pickle(self) -> float:
         """The processor seconds in which pickle encodes the same state, in memory."""
 
@@ -172,6 +166,9 @@ class Cluster(ExitStack):
         if self._of_release:
             with tarfile.open(_ARCHIVE) as archive:
                 archive.extractall(self.root / RELEASE, filter="data")
+            # The children import this module too, and the archive lacks what it needs for ports.
+            testing = Path("impl", "runtime", "testing")
+            (self.root / RELEASE / testing).symlink_to(ROOT / testing)
         self._pipes: dict[int, Connection] = {}
         self._processes: dict[int, multiprocessing.Process] = {}
         for node in self.members:

@@ -53,7 +53,7 @@ _PAGE = """\
 Three processes on loopback share the cores and one disk, with default options, and sync every
 write. Commands have 16 bytes, and are submitted in the leader's process. PySyncObj, a Raft library
 for Python, writes nothing to disk here.
-A cluster with the code of commit 195e72b9 takes turns with the present one.
+A cluster with the code of commit d62713c0 takes turns with the present one.
 
 {rows}
 """
@@ -110,7 +110,7 @@ def rate(found: Found) -> None:
         speed, memory = ours.rate / released.rate, ours.memory / released.memory
         ratios = f"{speed:.2f} times its rate, {memory:.2f} times its memory"
         found.rows.append((f"beside {RELEASE}, {window:,} outstanding", ratios))
-        found.aim(f"{window} outstanding: 0.9 of the rate of {RELEASE}", speed, speed >= 0.9)
+        found.aim(f"{window} outstanding: at least the rate of {RELEASE}", speed, speed >= 1)
         found.aim(f"{window} outstanding: at most 1.2 times its memory", memory, memory <= 1.2)
         peer = partial(_peer, found, window, min(5, turns * seconds), ours.rate)
         found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
@@ -151,7 +151,7 @@ def latency(found: Found) -> None:
     found.aim("1 outstanding: at most 1.5 times (round trip + fsync)", ratio, ratio <= 1.5)
     share = median(commands) / median(released)
     found.rows.append((f"beside {RELEASE}, 1 outstanding", f"{share:.2f} times its time"))
-    found.aim(f"1 outstanding: 0.75 of the time of {RELEASE}", share, share <= 0.75)
+    found.aim(f"1 outstanding: 0.85 of the time of {RELEASE}", share, share <= 0.85)
 
 
 def _times(work: Callable[[], object]) -> Iterator[float]:
@@ -251,7 +251,7 @@ def dicts(found: Found) -> None:
         cluster.ask(leader, "latencies", 1)
         silence = _longest_without_majority(cluster.ask_all(list(cluster.members), "silences"))
     with Cluster(of_release=True, snapshot_bytes=1 << 40) as release:
-        released = release.ask(_fill(release, keys), "backup", str(release.root / "backup"))
+        released = release.ask(_fill(release, keys), "snapshot")
     ratios = f"{ours / pickled:.2f} times pickle's, {ours / released:.2f} times that of {RELEASE}"
     what = f"a snapshot of {keys:,} small dicts"
     found.rows.append((what, f"{ours:.2f} s of processor time: {ratios}"))
