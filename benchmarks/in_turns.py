@@ -14,6 +14,7 @@ import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from statistics import median
 
@@ -38,10 +39,18 @@ for line in sys.stdin:
         assert run(["refine", "impl", "raft", "--seed", line.strip()]) == 0
     print(time.process_time() - began, flush=True)
 """
-_SORT = "held.sort(reverse=True)"
+_FILE, _SORT = "impl/raft/quorum.py", "held.sort(reverse=True)"
+_MISTAKES = [
+    (_FILE, "held[self.majority - 1]", "held[(len(held) - 1) // 2]"),
+    (_FILE, "min(index, self._old", "max(index, self._old"),
+    ("impl/raft/election.py", "node.voted_for in (None, m.sender)", "True"),
+    ("impl/raft/log.py", "return (last_term, last_index) >= ", "return (last_term, 1e9) >= "),
+    ("impl/raft/log.py", " or self.term(index) != term:", ":"),
+]
 _REFACTORS = {
-    "no proof": "held = sorted(held, reverse=True)",
-    "an earlier proof": "held = sorted(held, reverse=True)[:]",
+    "a new local name": ("held", "values"),
+    "a change with an empty cache": (_SORT, "held = sorted(held, reverse=True)"),
+    "a change with a full cache": (_SORT, "held = sorted(held)[::-1]"),
 }
 """Two forms of that line of `quorum.py`, by what the cache holds before each."""
 
@@ -95,26 +104,36 @@ def refinement(checkout: Path, quick: bool) -> Iterator[str]:
 
 
 def against(checkout: Path, quick: bool) -> Iterator[str]:
-    """`--against` for a change of the commit rule, beside the other release's plain command."""
+    """`--against` for refactors and mistakes, beside the other release's plain command."""
     plain = ["refine", "impl", "raft", *(["--seed", "3"] if quick else [])]
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(ROOT / "impl", Path(folder, "impl"))
         git = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.org"]
         for words in ("init", "add impl", "commit --message=before"):
             call([*git, *words.split()], folder=folder)
-        file = Path(folder, "impl", "raft", "quorum.py")
-        source = file.read_text(encoding="utf-8")
-        if _SORT not in source:
-            raise BenchmarkError(f"impl/raft/quorum.py has no `{_SORT}`; choose another change")
-        settings = {"PYTHONPATH": str(ROOT), "IONIAN_CACHE_DIR": str(Path(folder, "cache"))}
-        for start, line in _REFACTORS.items():
-            if not quick:  # without a change, there is no proof
-                file.write_text(source.replace(_SORT, line), encoding="utf-8")
-            new = _seconds([*plain, "--against", "HEAD"], Path(folder), settings)
-            old = _seconds(plain, checkout, {"PYTHONPATH": ""})
-            title = f"--against, with {start} in the cache"
-            yield f"{title}, from start to exit: {_compared(new.elapsed, old.elapsed)}"
-            yield f"{title}, processor time: {_compared(new.processor, old.processor)}"
+        old = _seconds(plain, checkout, {"PYTHONPATH": ""})
+        check = partial(_seconds_after, [*plain, "--against", "HEAD"], Path(folder))
+        for title, edit in [*_REFACTORS.items()][: 1 if quick else None]:
+            new = check((_FILE, *edit), status=0)
+            yield f"--against, {title}, from start to exit: {_compared(new.elapsed, old.elapsed)}"
+            yield f"--against, {title}, processor time: {_compared(new.processor, old.processor)}"
+        if not quick:
+            usual = median(check(edit, status=1).elapsed for edit in _MISTAKES)
+            yield f"--against, the median mistake: {_compared(usual, old.elapsed)}"
+
+
+def _seconds_after(
+    words: list[str], folder: Path, edit: tuple[str, str, str], status: int
+) -> _Seconds:
+    file, old, new = edit
+    source = (folder / file).read_text(encoding="utf-8")
+    if old not in source:
+        raise BenchmarkError(f"{file} has no `{old}`; choose another change")
+    (folder / file).write_text(source.replace(old, new), encoding="utf-8")
+    settings = {"PYTHONPATH": str(ROOT), "IONIAN_CACHE_DIR": str(folder / "cache")}
+    found = _seconds(words, folder, settings, status)
+    (folder / file).write_text(source, encoding="utf-8")
+    return found
 
 
 def _compared(new: float, old: float) -> str:
@@ -128,9 +147,16 @@ class _Seconds:
     """With that of the workers."""
 
 
-def _seconds(words: list[str], folder: Path, environment: dict[str, str]) -> _Seconds:
+def _seconds(
+    words: list[str], folder: Path, environment: dict[str, str], status: int = 0
+) -> _Seconds:
     before = os.times()
-    call([sys.executable, "-m", "ionian", *words], " ".join(words), folder=folder, **environment)
+    command, given = [sys.executable, "-m", "ionian", *words], os.environ | environment
+    done = subprocess.run(
+        command, cwd=folder, env=given, capture_output=True, text=True, check=False
+    )
+    if done.returncode != status:
+        raise BenchmarkError(f"{' '.join(words)} has ended with:\n{done.stdout}{done.stderr}")
     after = os.times()
     user = after.children_user - before.children_user
     system = after.children_system - before.children_system

@@ -15,7 +15,7 @@ from conformance.judging.safety import MONITORED, NOT_SEEN
 from conformance.judging.sampling import FAILED, HELD
 from conformance.judging.violation import RefinementViolation
 from conformance.making.limits import fixed_numbers
-from conformance.making.outcome import Failure
+from conformance.making.outcome import Failure, Outcome
 from conformance.making.runs import UNDECIDED, Runs
 from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from conformance.own_raft.runs import runs_of
@@ -176,13 +176,32 @@ class Campaign(Judged):
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")
 
-    def go(self, seeds: Iterable[int]) -> None:
-        """Run the seeds in order, up to the first failure or until interrupted."""
+    def nodes_of(self, seed: int) -> int:
+        """The size of a seed's clusters. Raises IonianError."""
         if self.nodes is not None and self.nodes not in SIZES:
             raise IonianError(
                 f"--nodes {self.nodes}: {self.subject.name} runs with {SIZES[0]} to "
                 f"{SIZES[-1]} nodes"
             )
+        return self.nodes or MIX[seed % len(MIX)]
+
+    def count(self, outcome: Outcome, seed: int) -> None:
+        """Add some runs of a seed."""
+        self.seed, self.failure = seed, outcome.failure
+        self.sizes[self.nodes_of(seed)] += outcome.runs
+        self.events += outcome.events
+        self.steps += outcome.steps
+        self.covered += outcome.covered
+
+    def shorten_failure(self, haste: int = 1) -> None:
+        """Replace the run that fails by a shorter one."""
+        if self.failure is not None:
+            verdict_is_known("diverges", f"{self.subject.place} (seed {self.seed})")
+            with doing("the run diverges; looking for a shorter one"):
+                self.failure = shorten(self.failure, self.subject, haste)
+
+    def go(self, seeds: Iterable[int]) -> None:
+        """Run the seeds in order, up to the first failure or until interrupted."""
         with self.subject.surroundings():
             self._run(seeds)
         if self.failure is None and not self.stopped:
@@ -193,22 +212,12 @@ class Campaign(Judged):
         try:
             for seed in seeds:
                 self.seed = seed
-                nodes = self.nodes or MIX[seed % len(MIX)]
-                outcome = self.subject.run(seed, nodes)
-                self.sizes[nodes] += outcome.runs
-                self.events, self.steps, self.covered = (
-                    self.events + outcome.events,
-                    self.steps + outcome.steps,
-                    self.covered + outcome.covered,
-                )
+                self.count(self.subject.run(seed, self.nodes_of(seed)), seed)
                 self.seconds = time.perf_counter() - start
                 if self.progress is not None:
                     self.progress(self)
-                if outcome.failure is not None:
-                    self.failure = outcome.failure
-                    verdict_is_known("diverges", f"{self.subject.place} (seed {seed})")
-                    with doing("the run diverges; looking for a shorter one"):
-                        self.failure = shorten(outcome.failure, self.subject)
+                if self.failure is not None:
+                    self.shorten_failure()
                     return
         except KeyboardInterrupt:
             self.stopped = "interrupted"

@@ -28,7 +28,9 @@ jobs:
           python-version: "3.11"
       - uses: actions/cache@v4
         with:
-          path: ~/.cache/ionian/code-proofs
+          path: |
+            ~/.cache/ionian/code-proofs
+            ~/.cache/ionian/tapes
           key: proofs-${{ matrix.name }}-${{ github.sha }}
           restore-keys: proofs-${{ matrix.name }}-
       - run: pip install -e .

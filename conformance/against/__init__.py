@@ -3,7 +3,9 @@
 A maintainer has three questions, and `refactor.py` puts the answers together.
 
 **Is it still right?** The runs are those of the plain command. Meanwhile another process repeats
-the proof of the code (`proof.py`).
+the proof of the code (`proof.py`). `ladder.py` puts the cheapest work first. `digests.py` says
+which functions of the two versions (`versions.py`) differ, and `tapes/` keeps earlier runs. So
+`bench.py` can settle most runs without the judge, and `crew.py` uses the other cores for it.
 
 **Has its behaviour changed?** `revision.py` reads the old files from git, and `loading.py` imports
 them under another name. In each run, every host has a twin with the old code, which gets the same

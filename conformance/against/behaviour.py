@@ -3,25 +3,31 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
 from functools import partial
 from typing import Any, ClassVar
 
 from conformance import raft
 from conformance.against.probes import Probes
+from conformance.against.tapes.recording import Recording
+from conformance.against.tapes.tape import Extent
 from conformance.against.twins import Difference, Obstacle, OldCode, Twins
 from conformance.explaining.shorten import shorten
 from conformance.making.cluster import Play, ScriptedCluster
 from conformance.making.outcome import Failure, Outcome
 from conformance.making.runs import Runs
-from impl.host import Host, MultiPaxosHost, RaftHost
-from impl.host.events import Deliver, Event, FinishWrite
+from impl.host import Host
+from impl.host.events import Event, Observer
+from impl.host.host import CommandLog, StateMachine
 from impl.raft.messages import Message
 from impl.simulation.machines import Sessions
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import OBJECTS
 
+HASTE = 8
+"""The search for a shorter run gets only a part of its usual events."""
 _CANDIDATES = 5
 """So many of the shortest differing runs are kept, because a scripted one may not be repeatable."""
 
@@ -38,23 +44,6 @@ class Example:
 
 
 @dataclass
-class Extent:
-    """The largest figures of the runs. A mistake beyond them cannot show."""
-
-    log: int = 0
-    lag: int = 0
-    """By how many entries the logs of a message's sender and receiver have differed."""
-
-    def note(self, hosts: Mapping[int, Host], event: Event) -> None:
-        """Look at the hosts after an event."""
-        if type(event) is Deliver:
-            own, other = _log_length(hosts[event.host]), _log_length(hosts[event.message.sender])
-            self.lag = max(self.lag, abs(own - other))
-        elif type(event) is FinishWrite:
-            self.log = max(self.log, _log_length(hosts[event.host]))
-
-
-@dataclass
 class Behaviour:
     """The comparison of the old and the new code, so far."""
 
@@ -67,6 +56,38 @@ class Behaviour:
     extent: Extent = field(default_factory=Extent)
     examples: list[Example] = field(default_factory=list)
     """The shortest first."""
+    has_twins: bool = True
+    recording: Recording | None = None
+
+    def twins(
+        self,
+        hosts: Mapping[int, Host],
+        play: Play,
+        end: Callable[[Difference | Obstacle], None],
+        machine: Callable[[], StateMachine] = CommandLog,
+    ) -> Twins:
+        """The twins for the hosts of a new run."""
+        return Twins(self.old, hosts if self.has_twins else {}, play, end, machine)
+
+    @contextmanager
+    def probed(self) -> Iterator[None]:
+        """A context in which the code has its probes."""
+        try:
+            for probes in self.probes:
+                probes.insert()
+            yield
+        finally:
+            for probes in self.probes:
+                probes.remove()
+
+    @contextmanager
+    def unprobed(self) -> Iterator[None]:
+        """A number within a function can be made small only in the function's own code."""
+        for probes in self.probes:
+            probes.remove()
+        yield
+        for probes in self.probes:
+            probes.insert()
 
     def watching(self, runs: Runs) -> Runs:
         """The same runs, with twins."""
@@ -82,7 +103,7 @@ class Behaviour:
             play = replace(example.play, make=make)
             error, _ = play.replay()
             if isinstance(error, _Differs):
-                found = shorten(Failure(error, play, example.length), runs)
+                found = shorten(Failure(error, play, example.length), runs, HASTE)
                 assert isinstance(found.error, _Differs), "the shorter run fails in the same way"
                 self.examples = [Example(found.error.difference, found.play, example.length, True)]
                 return
@@ -94,7 +115,11 @@ class Behaviour:
             return
         self.differing += 1
         found = play()
-        self.examples.append(Example(reason, found, len(found.moves)))
+        self.add_examples([Example(reason, found, len(found.moves))])
+
+    def add_examples(self, examples: Sequence[Example]) -> None:
+        """Keep the shortest ones."""
+        self.examples += examples
         self.examples.sort(key=lambda example: example.length)
         del self.examples[_CANDIDATES:]
 
@@ -118,24 +143,34 @@ class _WithTwins(ScriptedCluster):
     behaviour: ClassVar[Behaviour]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        self._recording = self.behaviour.recording
+        self._enter: Callable[[Event], None] = super()._handle
+        if self._recording is not None:
+            self._recording.note_outside()
         super().__init__(nodes, seed, **settings)
+        if self._recording is not None:
+            self._recording.begin(self.hosts, self.play(), is_simulated=False)
+            self._enter = partial(self._recording.follow, self._enter)
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
         end = partial(self.behaviour.end_run, self.play)
-        self._twins = Twins(self.behaviour.old, self.hosts, self.play(), end)
+        self._twins = self.behaviour.twins(self.hosts, self.play(), end)
 
     def _handle(self, event: Event) -> None:
-        self._twins.follow(event, super()._handle)
+        self._twins.follow(event, self._enter)
         self.behaviour.extent.note(self.hosts, event)
 
+    def _observe(self, event: Event) -> None:
+        if self._recording is not None:
+            self._recording.end_event(event)
+        super()._observe(event)
+
     def limit(self, name: str, value: int) -> None:
-        # A number within a function can be made small only in the function's own code.
-        for probes in self.behaviour.probes:
-            probes.remove()
-        super().limit(name, value)
-        self._twins.limit(name, value)
-        for probes in self.behaviour.probes:
-            probes.insert()
+        with self.behaviour.unprobed():
+            super().limit(name, value)
+            self._twins.limit(name, value)
+        if self._recording is not None:
+            self._recording.limit(name, value)
 
 
 class _RaftWithTwins(_WithTwins, raft.RaftCluster):
@@ -159,15 +194,10 @@ class _WatchedRuns(Runs):
     behaviour: Behaviour
     plain: type[ScriptedCluster]
 
-    def run(self, seed: int, nodes: int) -> Outcome:
+    def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """A failing run loses its twins and probes, so it is shortened as in the plain command."""
-        try:
-            for probes in self.behaviour.probes:
-                probes.insert()
-            outcome = super().run(seed, nodes)
-        finally:
-            for probes in self.behaviour.probes:
-                probes.remove()
+        with self.behaviour.probed():
+            outcome = super().make(planned)
         if outcome.failure is None:
             return outcome
         play = replace(outcome.failure.play, make=self.plain)
@@ -179,18 +209,25 @@ class _WatchedRuns(Runs):
         for probes in behaviour.probes:
             probes.begin_run(has_features=False)
         machine = partial(Sessions, OBJECTS[self.workload.object])
-        twins = Twins(behaviour.old, hosts, play(), partial(behaviour.end_run, play), machine)
+        recording = behaviour.recording
+        if recording is not None:
+            recording.begin(hosts, play(), is_simulated=True)
+            for host in hosts.values():
+                host.observer = partial(_observe_after, recording, host.observer)
+        twins = behaviour.twins(hosts, play(), partial(behaviour.end_run, play), machine)
 
         def follow(host: Host, event: Event) -> list[Any]:
-            sent = twins.follow(event, partial(enter, host))
+            handle = partial(enter, host)
+            if recording is not None:
+                handle = partial(recording.follow, handle)
+            sent = twins.follow(event, handle)
             behaviour.extent.note(hosts, event)
             return sent
 
         simulation.enter = follow
 
 
-def _log_length(host: Host) -> int:
-    """On its disk, with compacted entries. Single-Decree Paxos has no log."""
-    if isinstance(host, RaftHost):
-        return host.disk.storage.last_index()
-    return host.disk.storage.log.last_slot if isinstance(host, MultiPaxosHost) else 0
+def _observe_after(recording: Recording, observer: Observer | None, event: Event) -> None:
+    recording.end_event(event)
+    if observer is not None:
+        observer(event)

@@ -10,11 +10,11 @@ import ast
 import copy
 import gc
 from collections import Counter, deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from types import CodeType, FunctionType, ModuleType
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from conformance.against.bounds import Bound
 from conformance.against.changes import Target
@@ -45,12 +45,29 @@ class _Swap:
     probed: CodeType
 
 
-class Probes:
-    """The probes for some targets of one version."""
+class Sightings(NamedTuple):
+    """What the probes have seen, in runs without and with optional features."""
 
-    def __init__(self, version: Version, targets: Sequence[Target]) -> None:
+    plain: set[tuple[int, bool | None]]
+    featured: set[tuple[int, bool | None]]
+
+
+class Probes:
+    """The probes for some targets of one version.
+
+    Each function in `marked` also sets a byte of `marks` whenever it is entered.
+    """
+
+    def __init__(
+        self,
+        version: Version,
+        targets: Sequence[Target],
+        marked: Mapping[ast.AST, int] | None = None,
+    ) -> None:
         self._version = version
-        self.files = sorted({target.function.file for target in targets})
+        self._marked = marked or {}
+        self.marks = bytearray(max(self._marked.values(), default=0) + 1)
+        self.files = sorted(version.trees if marked else {t.function.file for t in targets})
         """The files with probes."""
         watched = dict.fromkeys(target.bound or target.node for target in targets)
         self._numbers: dict[ast.AST | Bound, int] = {w: number for number, w in enumerate(watched)}
@@ -61,7 +78,9 @@ class Probes:
         self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
         self._plain: set[tuple[int, bool | None]] = set()
         self._featured: set[tuple[int, bool | None]] = set()
+        self.sightings = Sightings(self._plain, self._featured)
         self._seen = self._plain
+        self._trees: dict[tuple[str, Small], ast.Module] = {}
         self._prepared: list[_File] = []
         self._swaps: dict[tuple[str, Small], list[_Swap]] = {}
         self._inserted: set[_Swap] = set()
@@ -70,6 +89,11 @@ class Probes:
         """A run begins, with or without the optional features that the proof leaves out."""
         self._seen = self._featured if has_features else self._plain
         self.insert()
+
+    def learn(self, others: Sightings) -> None:
+        """Add what the same probes have seen in another process."""
+        self._plain |= others.plain
+        self._featured |= others.featured
 
     def has_reached(self, target: Target) -> bool:
         """Whether some run has reached a target."""
@@ -110,19 +134,35 @@ class Probes:
 
     def compile(self, file: str, path: str, small: Small = frozenset()) -> CodeType:
         """The code of a file, with its probes. Tracebacks show `path`."""
-        (tree,) = self._with_probes(self._version.trees[file], dict(small))
-        assert isinstance(tree, ast.Module), "a module gets no probe"
-        ast.fix_missing_locations(tree)
-        return self._linked(compile(tree, path, "exec", dont_inherit=True))
+        if (file, small) not in self._trees:
+            (tree,) = self._with_probes(self._version.trees[file], dict(small))
+            assert isinstance(tree, ast.Module), "a module gets no probe"
+            self._trees[file, small] = ast.fix_missing_locations(tree)
+        return self._linked(compile(self._trees[file, small], path, "exec", dont_inherit=True))
 
     def prepare(self, file: str, module: ModuleType) -> None:
         """Find the functions of an imported file.
 
         A function that is not the one in the file gets no probes, so its targets stay unreached.
         """
+        self.prepare_all({file: module})
+
+    def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
+        """The same for several files."""
         # This also finds the functions that only a table, a property or a closure holds.
-        functions = [f for f in gc.get_referrers(vars(module)) if isinstance(f, FunctionType)]
-        self._prepared.append(_File(file, module, {f: f.__code__ for f in functions}))
+        functions = [f for f in gc.get_objects() if type(f) is FunctionType]
+        for file, module in modules.items():
+            names = vars(module)
+            own = {f: f.__code__ for f in functions if f.__globals__ is names}
+            self._prepared.append(_File(file, module, own))
+
+    def is_complete(self) -> bool:
+        """Whether each function is the one in its file. Those that Python generates have none."""
+        self.insert()
+        probed = {swap.function for swap in self._inserted}
+        self.remove()
+        functions = [function for file in self._prepared for function in file.functions]
+        return all(f in probed or f.__code__.co_filename == "<string>" for f in functions)
 
     def insert(self) -> None:
         """Give the functions their probes, also those in which a run has made a number small."""
@@ -173,6 +213,10 @@ class Probes:
                     self._with_probes(v, inner) if isinstance(v, ast.AST) else [v] for v in value
                 ]
                 setattr(twin, name, [item for part in parts for item in part])
+        if isinstance(twin, ast.FunctionDef) and node in self._marked:
+            marks = ast.Attribute(ast.Constant(_SELF), "marks", ast.Load())
+            byte = ast.Subscript(marks, ast.Constant(self._marked[node]), ast.Store())
+            twin.body.insert(0, ast.copy_location(ast.Assign([byte], ast.Constant(1)), node))
         return twin
 
     def _watched(self, node: ast.AST, twin: ast.expr) -> ast.expr:

@@ -2,34 +2,22 @@
 
 from __future__ import annotations
 
-import ast
-import sys
 import time
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import ExitStack
+from collections.abc import Iterable, Iterator
 from dataclasses import asdict
-from pathlib import Path
 
-import impl
-from conformance.against.behaviour import Behaviour
-from conformance.against.changes import Changes
-from conformance.against.loading import Copy
-from conformance.against.probes import Probes
-from conformance.against.proof import Proof, Prover, Status
+from conformance.against.behaviour import HASTE
+from conformance.against.ladder import Ladder, Progress
+from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap, Reach, reach_of
 from conformance.against.revision import read_revision, read_working_tree
-from conformance.against.statements import Version, module_of
-from conformance.against.twins import OldCode
+from conformance.against.versions import Versions, root
 from conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
-from conformance.code_proofs import PROVABLE
 from model_check.behaviour.caveats import Caveat, naming, not_covered, obstacle
 from model_check.behaviour.progress import doing, verdict_is_known
 from model_check.behaviour.verdict import Judged
 from model_check.behaviour.wording import counted
 from spec.language import IonianError
-
-PROOF_NODES = 3
-"""The proof has this many nodes, unless the runs have fewer. Its paths multiply with each node."""
 
 LEFT_OUT_OF_PROOF = "the proof leaves out"
 OTHER_FILES = "not covered: changes in"
@@ -47,95 +35,45 @@ class Refactor(Judged):
     """
 
     def __init__(self, campaign: Campaign, revision: str, *, must_be_same: bool = False) -> None:
+        self._began = time.perf_counter()
         self.campaign, self.must_be_same = campaign, must_be_same
         subject = campaign.subject
         if subject.make_node:
             raise IonianError(f"--against checks only the code in impl/, not {subject.make_node}")
-        self._root = Path(impl.__file__).parents[1]
+        self._root = root()
         self.revision = read_revision(self._root, revision)
         if f"{subject.place}/__init__.py" not in self.revision.files:
             problem = f"{self.revision} has no {subject.place} in {self._root}"
             raise IonianError(f"--against: {problem}; name a commit that has it")
-        package = subject.cluster.package()
-        old = Version(self.revision.files, package, str(self.revision))
-        new = Version(read_working_tree(self._root), package, "the working tree")
-        self.changes = Changes(old, new, [error.__name__ for error in subject.cluster.refusals])
-        self._new_probes = self._probe_new_code()
-        self._old_probes = Probes(old, self.changes.removed)
-        self.behaviour = Behaviour(self._load_old_code(), [self._new_probes, self._old_probes])
-        self.proof = Proof(Status.MISSING if subject.name not in PROVABLE else Status.NOT_NEEDED)
+        self._versions = Versions(subject, self.revision, read_working_tree(self._root))
+        self.ladder = Ladder(self._versions, campaign, must_be_same=must_be_same, began=self._began)
+        self.changes, self.behaviour = self._versions.changes, self.ladder.behaviour
         self.reach = Reach(0, 0, 0, [])
         self.seconds = 0.0
 
-    def _probe_new_code(self) -> Probes:
-        probes = Probes(self.changes.new, self.changes.added)
-        for file in self.changes.new.trees:
-            module = sys.modules.get(module_of(file))
-            if module is None:
-                continue  # nothing imports it, so nothing reaches it
-            if not (module.__file__ or "").endswith(".py"):
-                raise IonianError(f"--against needs the source, but {file} is compiled; reinstall")
-            if file in probes.files:
-                probes.prepare(file, module)
-        # Its import is over, so a second one shows what has run then.
-        second = Copy(self.changes.new.files, probes)
-        for file in probes.files:
-            if module_of(file) in sys.modules:
-                second.module(module_of(file))
-        return probes
-
-    def _load_old_code(self) -> OldCode:
-        files, probes = self.revision.files, self._old_probes
-        copy, second = Copy(files), Copy(files, probes)
-        try:
-            for file in probes.files:
-                second.module(module_of(file))
-                probes.prepare(file, copy.module(module_of(file)))
-            return OldCode(copy, self.campaign.subject.cluster.package(), self.changes.renames)
-        except Exception as error:
-            cause = f"{type(error).__name__}: {copy.as_written(second.as_written(str(error)))}"
-            problem = f"the code of {self.revision} cannot be imported ({cause})"
-            raise IonianError(f"--against: {problem}; name a later commit") from None
-
     # --- Checking
 
-    def go(self, seeds: Iterable[int], progress: Callable[[Campaign | Proof], None]) -> None:
-        """Make the runs and the proof. Ctrl-C ends both, with the results so far."""
-        began = time.perf_counter()
-        with ExitStack() as stack:
-            prover = None
-            if self.proof.status is not Status.MISSING and self._changes_the_core():
-                nodes = min(self.campaign.nodes or PROOF_NODES, PROOF_NODES)
-                self.proof = Proof(Status.STOPPED, nodes)
-                prover = Prover(self.campaign.subject.name, nodes)
-                stack.callback(prover.stop)
-            try:
-                self._run(seeds, progress)
-                if prover is not None and self.campaign.failure is None:
-                    self.proof = prover.poll() if self.campaign.stopped else prover.wait(progress)
-            except KeyboardInterrupt:
-                self.campaign.stopped = self.campaign.stopped or "interrupted"
-            if prover is not None:
-                self.proof = prover.poll()
-        old = self._old_probes if self.is_same else None
-        self.reach = reach_of(self.changes, self._new_probes, old, self._proved_lines)
-        self.seconds = time.perf_counter() - began
-
-    def _run(self, seeds: Iterable[int], progress: Callable[[Campaign], None]) -> None:
-        campaign, plain = self.campaign, self.campaign.subject
-        campaign.subject, campaign.progress = self.behaviour.watching(plain), progress
+    def go(self, seeds: Iterable[int], progress: Progress) -> None:
+        """Climb the ladder. Ctrl-C ends it, with the results so far."""
         try:
-            campaign.go(seeds)
-        finally:
-            campaign.subject = plain
-        if self.behaviour.examples and not campaign.stopped:
-            if self.must_be_same and campaign.failure is None:
-                verdict_is_known("differs", f"{plain.place} from {self.revision}")
-            with doing("the old code behaves differently; looking for a shorter run"):
-                self.behaviour.shorten_example(plain)
+            self.ladder.climb(seeds, progress)
+            self._shorten()
+        except KeyboardInterrupt:
+            self.campaign.stopped = "interrupted"
+        if not self.ladder.has_failed:
+            old = self._versions.old_probes if self.is_same else None
+            self.reach = reach_of(self.changes, self._versions.new_probes, old, self._proved_lines)
+        self.seconds = time.perf_counter() - self._began
 
-    def _changes_the_core(self) -> bool:
-        return any(not file.startswith("impl/host/") for file in self.changed_files)
+    def _shorten(self) -> None:
+        """A run that diverges says more than one that differs, so only one is shortened."""
+        runs = self.campaign.subject
+        self.campaign.shorten_failure(HASTE)
+        if self.behaviour.examples and self.campaign.failure is None:
+            if self.ladder.has_failed:
+                verdict_is_known(self.verdict, f"{runs.place} against {self.revision}")
+            with doing("the old code behaves differently; looking for a shorter run"):
+                self.behaviour.shorten_example(runs)
 
     def _proved_lines(self, file: str) -> list[int]:
         return self.proof.lines_in(self._root / file)
@@ -143,23 +81,19 @@ class Refactor(Judged):
     # --- Results
 
     @property
+    def proof(self) -> Proof:
+        """The proof so far."""
+        return self.ladder.proof
+
+    @property
     def changed_files(self) -> list[str]:
-        """The files of this implementation that differ in more than comments and layout."""
-        versions = self.changes.old, self.changes.new
-        old, new = ({file: ast.dump(tree) for file, tree in v.trees.items()} for v in versions)
-        return [file for file in sorted(old | new) if old.get(file) != new.get(file)]
+        """The files of this implementation whose syntax trees differ."""
+        return [file for file in self._versions.changed_files if self._versions.is_own(file)]
 
     @property
     def other_files(self) -> list[str]:
         """The other changed files of `impl`, and those of the checker and the specs."""
-        old, new = self.changes.old, self.changes.new
-        others = {*old.files, *new.files} - {*old.trees, *new.trees}
-        # Git may give a file other line ends in the working tree.
-        return [
-            file
-            for file in sorted(others)
-            if old.files.get(file, b"").splitlines() != new.files.get(file, b"").splitlines()
-        ]
+        return [file for file in self._versions.edited_files if not self._versions.is_own(file)]
 
     @property
     def is_same(self) -> bool:
@@ -173,7 +107,9 @@ class Refactor(Judged):
 
     @property
     def verdict(self) -> str:
-        """`diverges`, `refuted`, `differs`, `inconclusive` or `conforms`."""
+        """`diverges`, `refuted`, `differs`, `inconclusive`, `unchanged` or `conforms`."""
+        if self.ladder.is_unjudged:
+            return "unchanged"
         if self.campaign.failure is not None:
             return "diverges"
         if self.proof.status is Status.REFUTED:
@@ -191,6 +127,8 @@ class Refactor(Judged):
     @property
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the runs, the proof and the comparison could not show."""
+        if self.ladder.is_unjudged:
+            return tuple(not_covered("skipped", f"whether {self.revision} itself conforms"))
         of_runs = self.campaign.caveats
         obstacles = [caveat for caveat in of_runs if caveat.effect == "not_green"]
         # The lines on the monitor and on the spec's proof say nothing of a change.
@@ -221,7 +159,7 @@ class Refactor(Judged):
                 yield Caveat("skipped", "the proof of the code was not repeated", routine=True)
 
     def _caveats_of_reach(self) -> Iterator[Caveat]:
-        if self.campaign.failure is not None:
+        if self.ladder.has_failed:
             return  # the runs have ended early
         if gaps := self.counted_gaps:
             what = f"no run or proof reached {counted(len(gaps), 'changed line')}"
@@ -265,10 +203,14 @@ class Refactor(Judged):
             },
             "proof": proof,
             "runs": self.campaign.verdict,
+            "rungs": [rung._asdict() for rung in self.ladder.rungs],
+            "settled": dict(self.ladder.ways),
             "reach": asdict(self.reach),
             "largest": {**asdict(behaviour.extent), "cluster": max(self.campaign.sizes, default=0)},
             "seconds": round(self.seconds, 3),
         }
         found = self.campaign.to_json() | {"verdict": self.verdict, "against": against}
+        if self.ladder.is_unjudged:
+            del found["objection"]
         found["caveats"] = [caveat.to_json() for caveat in self.caveats]
         return found | ({"objection": self.objection} if self.verdict == "inconclusive" else {})

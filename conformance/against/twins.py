@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from itertools import product
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from conformance.against.loading import Copy
 from conformance.against.outputs import Contrast, Outputs, contrast, fields_of, outputs_of
@@ -102,12 +102,23 @@ class OldCode:
         return relaxed(found, play.seed) if is_lax else found
 
 
+@contextmanager
+def snapshot_hidden(storage: Any) -> Iterator[None]:
+    """For a while, no storage of this class can provide its snapshot."""
+    snapshot, storage.snapshot = storage.snapshot, lambda _: None
+    try:
+        yield
+    finally:
+        storage.snapshot = snapshot
+
+
 class Twins:
     """The twins of one run.
 
     Args:
         old: Their code.
-        hosts: The hosts with the new code, before their first event.
+        hosts: The hosts with the new code, before their first event. Without any, there is
+            nothing to compare.
         play: The settings and the seed of the run.
         end: Called once, if the run cannot be compared any further.
         machine: Creates an empty state machine.
@@ -127,26 +138,22 @@ class Twins:
         """Each message with its twin, by its id. The entry keeps that id in use."""
         self._new_limit = ""
         try:
-            self._twins = old.hosts(play, tuple(hosts), machine)
+            self._twins = old.hosts(play, tuple(hosts), machine) if hosts else {}
         except Exception as error:
             end(Obstacle(f"the old code does not start: {type(error).__name__}: {error}"))
 
     def limit(self, name: str, value: int) -> None:
         """Make a limit of the old code as small as that of the new code."""
+        if not self._twins:
+            return
         if old_name := self._old.limits.get(name):
             set_limit(self._old.package.__name__, old_name, value)
         else:
             self._new_limit = name
 
-    @contextmanager
-    def without_snapshot(self) -> Iterator[None]:
+    def without_snapshot(self) -> AbstractContextManager[None]:
         """The old storages cannot provide a snapshot for a while."""
-        storage = self._old.package.MemoryStorage
-        snapshot, storage.snapshot = storage.snapshot, lambda _: None
-        try:
-            yield
-        finally:
-            storage.snapshot = snapshot
+        return snapshot_hidden(self._old.package.MemoryStorage)
 
     def offer(self, message: object) -> None:
         """The run has made a message for the new code. Make the same for the old code."""

@@ -63,10 +63,11 @@ class _TooLong(Exception):
     """The search has repeated too many events."""
 
 
-def shorten(failure: Failure, runs: Runs) -> Failure:
+def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
     """Find a shorter run with a failure of the same kind.
 
-    Ctrl-C ends the search with the shortest run so far.
+    Ctrl-C ends the search with the shortest run so far. With `haste`, each event counts so many
+    times.
     """
     kind = type(failure.error)
     if not failure.play.moves or type(failure.play.replay()[0]) is not kind:
@@ -74,7 +75,7 @@ def shorten(failure: Failure, runs: Runs) -> Failure:
     # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
     # second one makes the whole check each time.
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
-        search, finished = _Search(failure.play, kind, runs), False
+        search, finished = _Search(failure.play, kind, runs, haste), False
         with suppress(KeyboardInterrupt, _TooLong), hurry:
             search.go()
             finished = True
@@ -99,7 +100,8 @@ class _Search:
     `found` holds each failing run that was simpler than all before it.
     """
 
-    def __init__(self, play: Play, kind: type[Exception], runs: Runs) -> None:
+    def __init__(self, play: Play, kind: type[Exception], runs: Runs, haste: int) -> None:
+        self._cost = haste * play.make.cost
         self.found, self._kind, self._runs = [play], kind, runs
         self._random = Random(0)
         self._events = self._gained_at = 0
@@ -112,7 +114,7 @@ class _Search:
         """Descend, vary and polish."""
         given, other = _recorded(self.found[0]), None
         self._failing(given)
-        if self._events > _LONG * given.play.make.cost and self._kind is not Stuck:
+        if self._events > _LONG * self._cost and self._kind is not Stuck:
             end = min(_MOST_EVENTS // 2, _PATIENCE * self._events)
             while other is None and self._events < end:
                 other = self._new_run()
@@ -162,7 +164,7 @@ class _Search:
         except Exception as error:
             fails = type(error) is self._kind
         # A new cluster takes time, and so does each command of a batch.
-        self._events += cluster.cost * (10 + cluster.calls + 3 * cluster.requests)
+        self._events += self._cost * (10 + cluster.calls + 3 * cluster.requests)
         if fails and _size(play := cluster.play()) < _size(self.found[-1]):
             if len(play.moves) < len(self.found[-1].moves):
                 self._gained_at = self._events

@@ -87,11 +87,19 @@ class LaxStorage:
     def entries(self, first: int, last: int) -> Entries:
         """Entries that are not being written."""
         self._refuse("entries()", self._is_replaced(last))
-        if self._lent is not None and (self._lent.terms, self._lent.commands) != self._copy:
+        if self._is_lent_changed():
             raise StorageError("the node has changed a list that its storage had returned")
         found = self._lent = self._storage.entries(first, last)
         self._copy = (found.terms[:], found.commands[:])
         return found
+
+    def __getstate__(self) -> object:
+        """For the checksums of `--against`. The judge reads here too, so what is lent may vary."""
+        lacks = self.calls_until_lack, self.has_lacked
+        return self._storage, self.writing, lacks, self._is_lent_changed()
+
+    def _is_lent_changed(self) -> bool:
+        return self._lent is not None and (self._lent.terms, self._lent.commands) != self._copy
 
     def _is_replaced(self, index: int) -> bool:
         ready = self.writing

@@ -26,6 +26,9 @@ class Weighted:
     def __post_init__(self) -> None:
         object.__setattr__(self, "_is_quorum", self.made_by(quorums))
 
+    def __reduce__(self) -> tuple[object, ...]:
+        return Weighted, (self.weights, self.listed)
+
     def made_by(self, module: ModuleType) -> QuorumSystem:
         """The same system from some version of `impl.paxos.quorums`."""
         if self.listed:

@@ -164,16 +164,20 @@ class Runs:
         short ones, one in which anything may happen, one in simulated time, and guided ones.
         """
         total = Outcome(0, 0, runs=0)
-        try:
-            for outcome in self._outcomes(seed, nodes):
-                # A finished run is a cycle of garbage, and is cheapest to free while it is young.
-                gc.collect(0)
-                total += outcome
-                if total.failure is not None:
-                    break
-        except _NoStart as stopped:
-            total += Outcome(0, 0, stopped.failure)
+        for planned in self.plan(seed, nodes):
+            total += self.make(planned)
+            # A finished run is a cycle of garbage, and is cheapest to free while it is young.
+            gc.collect(0)
+            if total.failure is not None:
+                break
         return total
+
+    def make(self, planned: Callable[[], Outcome]) -> Outcome:
+        """One run of `plan`."""
+        try:
+            return planned()
+        except _NoStart as stopped:
+            return Outcome(0, 0, stopped.failure)
 
     def _start(self, nodes: int, seed: int, **settings: Any) -> ScriptedCluster:
         play = Play(self.cluster, nodes, seed, settings)
@@ -185,47 +189,42 @@ class Runs:
             _refuse_unreadable(error)
             raise _NoStart(Failure(error, play, 0)) from error
 
-    def _outcomes(self, seed: int, nodes: int) -> Iterator[Outcome]:
-        if seed < _SCENARIO_SEEDS:
-            yield from (self.scenario(happens, nodes) for happens in self.scenarios.get(nodes, ()))
+    def plan(self, seed: int, nodes: int) -> Iterator[Callable[[], Outcome]]:
+        """The runs of a seed, not yet made. Only guided ones depend on those before them."""
+
+        def some(run: Callable[[int, int, int], Outcome], count: int) -> list[partial[Outcome]]:
+            return [partial(run, number, seed, nodes) for number in range(count)]
+
+        for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
+            yield partial(self.scenario, happens, nodes)
         if nodes > 1:
-            yield from (
-                self.situation(number, seed, nodes) for number in range(len(self.situations))
-            )
+            yield from some(self.situation, len(self.situations))
         for number, route in enumerate(self.routes):
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
-                yield self.routed(number, seed, nodes)
-        yield self.chaos(seed, nodes)
+                yield partial(self.routed, number, seed, nodes)
+        yield partial(self.chaos, seed, nodes)
         if nodes > 2:
-            yield from (self.strained(number, seed, nodes) for number in range(self.strained_runs))
+            yield from some(self.strained, self.strained_runs)
         if self.rivalry is not None and nodes > 2:
-            count = _RIVALRIES if nodes >= 5 else 2
-            yield from (self.rivalries(number, seed, nodes) for number in range(count))
+            yield from some(self.rivalries, _RIVALRIES if nodes >= 5 else 2)
         if self.interruption is not None and 1 < nodes < 5:
-            yield from (self.interruptions(number, seed, nodes) for number in range(_INTERRUPTIONS))
+            yield from some(self.interruptions, _INTERRUPTIONS)
         if self.draw_features is not None:
-            yield from (self.featured(number, seed, nodes) for number in range(self.featured_runs))
+            yield from some(self.featured, self.featured_runs)
             if nodes > 2:
-                yield from (
-                    self.successions(number, seed, nodes)
-                    for number in range(self.featured_runs // 2)
-                )
+                yield from some(self.successions, self.featured_runs // 2)
         if not self.make_node:  # the simulator runs only Ionian's own implementations
-            yield self.simulation(seed, nodes)
+            yield partial(self.simulation, seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run,
         # so many of these reach more states of the spec.
-        yield from (
-            self._random_run(
-                f"brief run {number} of {seed}", seed, nodes, _BRIEF_EVENTS, brief=True
-            )
-            for number in range(self.brief_runs)
-        )
+        for number in range(self.brief_runs):
+            name = f"brief run {number} of {seed}"
+            yield partial(self._random_run, name, seed, nodes, _BRIEF_EVENTS, brief=True)
         if seed in _GUIDED_SEEDS and nodes > 1:
             guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
-            yield from (
-                self.guided(guide, nodes, draw_world if number % 10 == 9 else bare_majority)
-                for number in range(self.guided_runs)
-            )
+            for number in range(self.guided_runs):
+                world = draw_world if number % 10 == 9 else bare_majority
+                yield partial(self.guided, guide, nodes, world)
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from random import Random
@@ -31,13 +31,12 @@ class _OwnRuns(Runs):
     def surroundings(self) -> AbstractContextManager[None]:
         return one_run_at_a_time()
 
-    def _outcomes(self, seed: int, nodes: int) -> Iterator[Outcome]:
+    def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """If a mistake has entangled a run, a later run shows it plainly."""
-        for outcome in super()._outcomes(seed, nodes):
-            if outcome.failure is not None and isinstance(outcome.failure.error, Entangled):
-                yield replace(outcome, failure=None, covered=Counter([_ENTANGLED]))
-            else:
-                yield outcome
+        outcome = super().make(planned)
+        if outcome.failure is not None and isinstance(outcome.failure.error, Entangled):
+            return replace(outcome, failure=None, covered=Counter([_ENTANGLED]))
+        return outcome
 
     def refuse_unjudged(self, covered: Counter[str]) -> None:
         if covered[_ENTANGLED]:

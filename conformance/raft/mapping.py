@@ -10,6 +10,7 @@ this is enough.
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import dataclass
 from functools import cache
 from typing import Any, NamedTuple, Protocol
@@ -94,15 +95,16 @@ def view_of(node: RaftNode) -> View:
 
 def entries_of(node: RaftNode, first: int, last: int) -> Entries:
     """Entries of a node's log, any number of them."""
-    found = node.log.entries(first, last, 1 << 60)
+    log = copy(node.log)  # a log notes what it has handed out, and a look must change nothing
+    found = log.entries(first, last, 1 << 60)
     while found.last_index < last:
-        more = node.log.entries(found.last_index + 1, last, 1 << 60)
+        more = log.entries(found.last_index + 1, last, 1 << 60)
         if not more.terms:
             raise WrongEvent(
                 f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}"
             )
         found = Entries(first, found.terms + more.terms, found.commands + more.commands)
-    return found
+    return Entries(found.first_index, found.terms[:], found.commands[:])
 
 
 def members_of(host: RaftHost) -> Members:

@@ -14,6 +14,7 @@ from click.core import ParameterSource
 from rich.console import Console
 from rich.text import Text
 
+import impl
 from conformance.campaign import (
     IMPLEMENTATIONS,
     SEEDS,
@@ -28,6 +29,8 @@ from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, STRAINED
 from conformance.own_raft.harness.skeleton import write_skeleton
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
+from ionian.cli.watch import watch as watch_file
+from ionian.cli.watch import watch_folder
 from ionian.report.caveats import uncovered
 from ionian.report.check import console, put, verdict_line
 from ionian.report.conformance import print_failure, recording_of
@@ -53,7 +56,14 @@ class _Name(click.Choice[str]):
         return value if ":" in value else super().convert(value, param, ctx)
 
 
-@click.command("impl")
+class _Command(click.Command):
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Keep the words, so that `--watch` can repeat them."""
+        ctx.meta[__name__] = ["refine", "impl", *(word for word in args if word != "--watch")]
+        return super().parse_args(ctx, args)
+
+
+@click.command("impl", cls=_Command)
 @click.argument("name", type=_Name(list(IMPLEMENTATIONS)), metavar="NAME")
 @click.option(
     "--against",
@@ -63,6 +73,7 @@ class _Name(click.Choice[str]):
 @click.option(
     "--same", is_flag=True, help="With --against, a difference in behaviour is a failure."
 )
+@click.option("--watch", is_flag=True, help="Check again whenever the code is saved.")
 @click.option(
     "--seeds",
     type=click.IntRange(min=1),
@@ -105,6 +116,7 @@ def refine_impl(
     name: str,
     against: str | None,
     same: bool,
+    watch: bool,
     seeds: int,
     seed: int | None,
     nodes: int | None,
@@ -134,14 +146,16 @@ def refine_impl(
     ionian refine impl raft                          takes a few minutes
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
-    Exit status: 0 conforms, 1 diverges, refuted or differs, 2 usage error, 3 interrupted or
-    inconclusive.
+    Exit status: 0 conforms or unchanged, 1 diverges, refuted or differs, 2 usage error, 3
+    interrupted or inconclusive.
     """  # noqa: D301  # \b is for click
     _check_options(against, same, seeds, seed)
     if skeleton:
         click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
         click.echo(f"next: ionian refine impl {name} --seeds 2")
         return 0
+    if watch:
+        return _watch(name)
     _collect_garbage_rarely()
     campaign = Campaign(find_implementation(name, progress), nodes)
     chosen = range(seeds) if seed is None else [seed]
@@ -167,6 +181,16 @@ def refine_impl(
     if stats:
         _print_counts(out, campaign)
     return EXIT_STATUS[result.verdict]
+
+
+def _watch(name: str) -> int:
+    words = click.get_current_context().meta[__name__]
+    if ":" not in name:
+        return watch_folder(Path(impl.__path__[0]), words)
+    file = Path(name.rpartition(":")[0])
+    if not file.is_file():
+        raise click.UsageError(f"--watch finds no file {file}; write path/to/file.py:Node")
+    return watch_file(file.resolve(), words)
 
 
 def _check_options(against: str | None, same: bool, seeds: int, seed: int | None) -> None:

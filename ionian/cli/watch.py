@@ -1,4 +1,4 @@
-"""`--watch`: runs a command again whenever its spec is saved.
+"""`--watch`: runs a command again whenever its spec or its code is saved.
 
 Each run is a process of its own, so no class or module of an earlier text survives. A save ends a
 run that is still busy.
@@ -11,7 +11,9 @@ import re
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import click
@@ -50,10 +52,28 @@ def watch(file: Path, arguments: list[str]) -> int:
 
     Returns the exit status of the last run.
     """
+    return _repeat(partial(_texts, file), arguments)
+
+
+def watch_folder(folder: Path, arguments: list[str]) -> int:
+    """The same for all Python files in a folder."""
+
+    def texts() -> dict[Path, str]:
+        found = {}
+        for path in folder.rglob("*.py"):
+            with suppress(OSError):
+                found[path] = path.read_text(encoding="utf-8", errors="replace")
+        return found
+
+    return _repeat(texts, arguments, f"{folder.name}/")
+
+
+def _repeat(read: Callable[[], dict[Path, str]], arguments: list[str], title: str = "") -> int:
     status = EXIT_STATUS["inconclusive"]
     with suppress(KeyboardInterrupt):
         while True:
-            texts, status = _settled(file), EXIT_STATUS["inconclusive"]
+            texts, status = _settled(read), EXIT_STATUS["inconclusive"]
+            names = title or ", ".join(short_path(str(path)) for path in texts)
             for path in texts:
                 # Python would use old bytecode after two saves of equal length within one second.
                 with suppress(OSError):
@@ -71,15 +91,10 @@ def watch(file: Path, arguments: list[str]) -> int:
                 ]
             ) as run:
                 try:
-                    while _texts(file) == texts:
+                    while read() == texts:
                         if run.returncode is None and (ended := run.poll()) is not None:
                             status = ended
-                            click.secho(
-                                f"watching {', '.join(short_path(str(path)) for path in texts)}; "
-                                "Ctrl-C stops\n",
-                                dim=True,
-                                err=True,
-                            )
+                            click.secho(f"watching {names}; Ctrl-C stops\n", dim=True, err=True)
                         time.sleep(_PAUSE)
                 finally:
                     run.terminate()
@@ -87,10 +102,10 @@ def watch(file: Path, arguments: list[str]) -> int:
     return status
 
 
-def _settled(file: Path) -> dict[Path, str]:
+def _settled(read: Callable[[], dict[Path, str]]) -> dict[Path, str]:
     """The texts, once they stay the same for a moment. An editor may save in several steps."""
     before = None
-    while (now := _texts(file)) != before:
+    while (now := read()) != before:
         before = now
         time.sleep(_PAUSE / 2)
     return now

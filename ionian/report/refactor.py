@@ -13,6 +13,8 @@ from rich.console import Console
 from rich.text import Text
 
 from conformance.against.behaviour import Example
+from conformance.against.bench import Way
+from conformance.against.ladder import Rung
 from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap
 from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
@@ -47,21 +49,33 @@ def check_refactor(
     seeds: Iterable[int],
     progress_of_runs: Callable[[Campaign], Text],
 ) -> Refactor:
-    """Make the check, and show its progress meanwhile."""
+    """Make the check, and print each rung as it ends."""
 
     def line(now: Campaign | Proof) -> Text:
         if isinstance(now, Campaign):
             return progress_of_runs(now)
         return Text(f"the runs are done; {now.proved} of {now.obligations} obligations are proved")
 
-    with live(console(stderr=True), line, "reading both versions") as progress:
+    def report(now: Campaign | Proof | Rung) -> None:
+        if isinstance(now, Rung):
+            put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
+        else:
+            progress(now)
+
+    err = console(stderr=True)
+    with live(err, line, "reading both versions") as progress:
         refactor = Refactor(campaign, revision, must_be_same=must_be_same)
-        refactor.go(seeds, progress)
+        refactor.go(seeds, report)
     return refactor
 
 
 def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: bool) -> None:
     """Print the four answers and the verdict. Without `full`, they fit a small terminal."""
+    if refactor.ladder.is_unjudged:
+        put(out, f"not covered: {'; '.join(uncovered(refactor.caveats))}", 0)
+        same = f"{refactor.campaign.subject.place} has the same code as {refactor.revision}"
+        out.print(verdict_line(refactor.verdict, f"{same} ({duration(refactor.seconds)})"))
+        return
     # Lists give way, so that the verdict and all four answers stay on the screen.
     room = _MOST_EVENTS
     report = _Report(refactor, context, None if full else room)
@@ -200,6 +214,8 @@ class _Report:
         else:
             match = "matches" if campaign.runs == 1 else "match"
             yield f"{runs} {match} {campaign.spec_file}, {counted(campaign.events, 'event')}"
+        if earlier := campaign.runs - self._refactor.ladder.ways[Way.FRESH]:
+            yield f"{number(earlier)} of them were checked earlier, and are the same with this code"
         for caveat in self._caveats:
             if caveat.kind == "assumed":
                 yield f"note: {caveat}"
@@ -210,7 +226,7 @@ class _Report:
         refactor, reach = self._refactor, self._refactor.reach
         gaps = refactor.counted_gaps
         exempt = [gap for gap in reach.gaps if gap.exemption]
-        if self._campaign.failure is not None:
+        if refactor.ladder.has_failed:
             yield "not measured, because the runs have ended early"
             return
         if gaps:

@@ -30,7 +30,8 @@ Explainer: TypeAlias = Callable[..., Explanation]
 
 EXIT_STATUS = {
     **dict.fromkeys(
-        ("holds", "no violation found", "proved", "conforms", "valid", "linearizable"), 0
+        ("holds", "no violation found", "proved", "conforms", "unchanged", "valid", "linearizable"),
+        0,
     ),
     **dict.fromkeys(
         ("violated", "refuted", "diverges", "differs", "invalid", "not_linearizable"), 1

@@ -34,4 +34,4 @@ def test_a_quick_try(capsys):
 @pytest.mark.long
 def test_a_quick_try_of_against(capsys):
     assert main([str(ROOT), "--quick", "--rows", "against"]) == 0
-    assert re.fullmatch(r"(--against, with .* times as long\n){4}", capsys.readouterr().out)
+    assert re.fullmatch(r"(--against, .* times as long\n){2}", capsys.readouterr().out)

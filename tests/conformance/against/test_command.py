@@ -9,6 +9,7 @@ import signal
 import subprocess
 import sys
 import time
+from itertools import takewhile
 
 import psutil
 import pytest
@@ -52,6 +53,49 @@ def test_a_correct_refactor_conforms_and_nothing_is_written(repository):
     assert contents(repository.folder) == before
 
 
+def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
+    repository = Repository(tmp_path / "clone")
+    host, file = "impl/host/paxos_host.py", tmp_path / "result.json"
+
+    def check():
+        found = repository.ionian(f"refine impl paxos --against HEAD --seed 2 --json {file}")
+        result = json.loads(file.read_text())
+        assert all(rung["name"] in found.errors for rung in result["against"]["rungs"])
+        return found.status, result["verdict"], {*result["against"]["settled"]}
+
+    repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
+    assert check() == (0, "unchanged", set())
+    repository.commit()
+    assert check() == (0, "conforms", {"fresh"})
+    repository.edit(PROPOSER, "a comment", "another comment")
+    assert check() == (0, "conforms", {"kept"})
+    head = re.search(r"def _put.*\n", (repository.folder / host).read_text())[0]
+    repository.edit(host, head, f"def _helper():\n    abs(0)\n{head}    _helper()\n")
+    assert check() == (0, "conforms", {"replayed"})
+    repository.edit(host, "    _helper()", "    return")
+    assert check()[:2] == (1, "diverges")
+    repository.commit()
+    assert check()[:2] == (1, "diverges")
+
+
+def test_watch_answers_each_save(repository):
+    repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
+    command = [sys.executable, "-m", "ionian", *PAXOS.split(), "--watch"]
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    with subprocess.Popen(command, cwd=repository.folder, env=repository.environment, **pipes) as p:
+
+        def answer():
+            return "".join(takewhile(lambda line: "watching impl/" not in line, p.stdout))
+
+        try:
+            assert "the same syntax trees" in answer()
+            repository.edit(PROPOSER, "# a comment", "(")
+            assert f"error: {PROPOSER}" in answer()
+        finally:
+            p.send_signal(signal.SIGINT)
+    assert p.returncode == 2
+
+
 @pytest.mark.long
 def test_the_proof_repeats_only_what_a_change_can_reach(tmp_path):
     repository = Repository(tmp_path / "clone")
@@ -88,7 +132,7 @@ def test_a_mistake_that_no_run_reaches_is_refuted(repository):
     repository.edit(ACCEPTOR, promise, rare + promise)
     found = repository.ionian(QUICK)
     assert found.status == 1
-    assert "runs match spec/paxos.py" in found.text
+    assert "proof   refuted" in found.errors
     assert "REFUTED a call of impl/paxos breaks a claim" in found.text
     assert "next: ionian prove impl paxos --nodes 2" in found.text
     assert found.fits_the_screen()

@@ -1,0 +1,175 @@
+"""Settles one run in the cheapest way: from the cache, by a replay, or afresh."""
+
+from __future__ import annotations
+
+import gc
+import hashlib
+import pickle
+import sys
+import zlib
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from enum import StrEnum
+from functools import cache
+from typing import NamedTuple
+
+from conformance.against.behaviour import Behaviour, Example
+from conformance.against.changes import Target
+from conformance.against.digests import Digests
+from conformance.against.probes import Probes
+from conformance.against.tapes.cache import Cache
+from conformance.against.tapes.recording import Recording
+from conformance.against.tapes.replay import Replay
+from conformance.against.tapes.tape import Extent, Marks, Tape
+from conformance.against.versions import Versions
+from conformance.making.limits import numbers_of_limits
+from conformance.making.outcome import Outcome
+from conformance.making.runs import SCRIPTED
+
+_ALL: Marks = -1
+_MOST_VERSIONS = 16
+
+
+class RunName(NamedTuple):
+    """A run, by its position in `Runs.plan`."""
+
+    seed: int
+    nodes: int
+    position: int
+
+
+class Way(StrEnum):
+    """How a run was settled. With the last two, it still needs to be made."""
+
+    KEPT = "kept"
+    REPLAYED = "replayed"
+    FRESH = "fresh"
+    REACHES_CHANGE = "reaches the change"
+    UNKNOWN = "unknown"
+
+
+@dataclass
+class Settled:
+    """The result of one run."""
+
+    run: RunName
+    way: Way
+    outcome: Outcome | None = None
+    extent: Extent = field(default_factory=Extent)
+    examples: list[Example] = field(default_factory=list)
+    differing: int = 0
+    obstacles: Counter[str] = field(default_factory=Counter)
+
+
+class _Distance(NamedTuple):
+    """From the version of some tapes: the functions that differ in the new and in the old code."""
+
+    places: dict[str, int]
+    new: Marks
+    old: Marks
+
+
+class Bench:
+    """Makes runs in this process."""
+
+    def __init__(self, versions: Versions) -> None:
+        self._versions, self._runs = versions, versions.runs
+        self._new, self._old = versions.new_digests.whole, versions.old_digests.whole
+        self.probes = [versions.new_probes, versions.old_probes]
+        self._behaviour = Behaviour(versions.old_code, self.probes)
+        self._watched = self._behaviour.watching(self._runs)
+        self._distance = cache(self._measure)
+        self.runs_its_files = versions.new_probes.is_complete()
+        """False if something has replaced a function. No tape speaks of such code."""
+        judge = [(f, hashlib.sha256(text).digest()) for f, text in versions.judge.items()]
+        limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
+        self.key = self._runs.name, sys.version, sys.flags.optimize, judge, limits
+        self.cache = Cache(self.key)
+        self.cache.keep(self._new, versions.new_digests)
+
+    def settle(self, run: RunName, afresh: bool) -> Settled:
+        """Make a run afresh, or do what its tape allows."""
+        found = self._make(run) if afresh else self._reuse(run)
+        gc.collect(0)  # a finished run is a cycle of garbage
+        return found
+
+    def recall(self, run: RunName) -> Settled:
+        """The result of a run that needs no work."""
+        return self._reuse(run, may_replay=False)
+
+    def _make(self, run: RunName, *, has_tape: bool = False) -> Settled:
+        found, behaviour, versions = Settled(run, Way.FRESH), self._behaviour, self._versions
+        behaviour.extent, behaviour.examples = found.extent, found.examples
+        behaviour.obstacles, behaviour.differing = found.obstacles, 0
+        behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
+        recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
+        planned = [*self._watched.plan(run.seed, run.nodes)][run.position]
+        outcome = found.outcome = self._watched.make(planned)
+        found.differing = behaviour.differing
+        # A change of behaviour is often undone, and the earlier tape then fits again.
+        if outcome.failure is None and self.runs_its_files and not (has_tape and found.differing):
+            script = recording.finish()
+            outside = recording.outside | versions.at_import
+            tape = Tape(self._new, outcome, found.extent, recording.inside, outside, script)
+            tape.same_outputs = [] if found.differing or found.obstacles else [self._old]
+            self.cache.keep(run, tape)
+        return found
+
+    def _reuse(self, run: RunName, *, may_replay: bool = True) -> Settled:
+        tape = self.cache.find(run, Tape) if self.runs_its_files else None
+        distance = None if tape is None else self._distance(tape.version)
+        if tape is None or distance is None:
+            return Settled(run, Way.UNKNOWN)
+        entered, changes = tape.inside | tape.outside, self._versions.changes
+        changed = 0 if self._new in tape.same_states else distance.new
+        # A tape does not say which lines were reached, so runs go on until the probes know it.
+        wanted = self._unreached(changes.added, self.probes[0], distance.places, distance.new)
+        of_old = self._unreached(changes.removed, self.probes[1], distance.places, distance.old)
+        if self._old not in (self._new, *tape.same_states, *tape.same_outputs):
+            of_old |= distance.old
+        if not entered & (changed | wanted | of_old):
+            return Settled(run, Way.KEPT, tape.outcome, tape.extent)
+        if not (may_replay and tape.script) or tape.outside & changed:
+            return Settled(run, Way.REACHES_CHANGE)
+        self._behaviour.has_twins = bool(entered & of_old)
+        if tape.outside & wanted or not self._replays_alike(tape, changed):
+            return self._make(run, has_tape=True)  # at once, because a mistake is likely here
+        tape.same_states = [*dict.fromkeys([self._new, *tape.same_states])][:_MOST_VERSIONS]
+        tape.same_outputs = [*dict.fromkeys([self._old, *tape.same_outputs])][:_MOST_VERSIONS]
+        self.cache.keep(run, tape)
+        return Settled(run, Way.REPLAYED, tape.outcome, tape.extent)
+
+    def _unreached(
+        self, targets: list[Target], probes: Probes, places: dict[str, int], changed: Marks
+    ) -> Marks:
+        """A run can reach a missing target only if its tape has entered one of these functions."""
+        missing = [target.function for target in targets if not probes.has_reached(target)]
+        names = {f"{f.file}:{f.name}" for f in missing if not f.runs_at_import}
+        old, new = self._versions.old_digests, self._versions.new_digests
+        if any(name not in old.parts and name not in new.parts for name in names):
+            return _ALL  # no tape has a mark for it
+        return _marks(names, places) | changed if names else 0
+
+    def _replays_alike(self, tape: Tape, changed: Marks) -> bool:
+        with self._behaviour.probed():
+            try:
+                script = pickle.loads(zlib.decompress(tape.script))
+                replay = Replay(script, self._runs, self._behaviour, self._versions.modules)
+                # A script may touch a node between its events.
+                return replay.is_alike(_ALL if tape.outcome.covered[SCRIPTED] else changed)
+            except Exception:  # if the new code has raised it, the fresh run reports it
+                return False
+
+    def _measure(self, version: str) -> _Distance | None:
+        then, versions = self.cache.find(version, Digests), self._versions
+        new = then.affected(versions.new_digests, versions.judge_reads) if then else None
+        if then is None or new is None:
+            return None
+        old = then.affected(versions.old_digests, versions.judge_reads)
+        places = {name: place for place, name in enumerate(then.parts)}
+        return _Distance(places, _marks(new, places), _ALL if old is None else _marks(old, places))
+
+
+def _marks(names: Collection[str], places: dict[str, int]) -> Marks:
+    return sum(1 << 8 * places[name] for name in names if name in places)

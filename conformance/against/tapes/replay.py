@@ -1,0 +1,99 @@
+"""Gives the recorded events of a run to the new code, without the judge."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from conformance.against.behaviour import Behaviour
+from conformance.against.tapes.states import States
+from conformance.against.tapes.tape import Call, Limit, Marks, Script
+from conformance.against.twins import snapshot_hidden
+from conformance.making.cluster import Play, hurried
+from conformance.making.limits import limits_restored, set_limit
+from conformance.making.runs import Runs
+from impl.host.events import Deliver, Event
+from impl.host.host import CommandLog, StateMachine
+from impl.raft import MemoryStorage
+from impl.simulation.cluster import SimulatedCluster
+from impl.simulation.machines import Sessions
+from impl.simulation.workload import OBJECTS
+
+
+class Replay:
+    """One replay. If the behaviour has twins, the old code gets the events, too."""
+
+    def __init__(
+        self, script: Script, runs: Runs, behaviour: Behaviour, modules: tuple[str, ...]
+    ) -> None:
+        self._script, self._behaviour, self._package = script, behaviour, runs.cluster.package()
+        play = Play(runs.cluster, script.nodes, script.seed, script.settings)
+        machine: Callable[[], StateMachine] = CommandLog
+        if script.is_simulated:
+            machine = partial(Sessions, OBJECTS[runs.workload.object])
+            simulated = SimulatedCluster(runs.cluster.protocol, play.nodes, play.settings)
+            self._hosts, has_features = simulated.hosts(play.seed, machine), False
+        else:
+            with hurried():
+                cluster = play.cluster()
+            self._hosts, has_features = dict(cluster.hosts), bool(cluster.optional_events())
+        for probes in behaviour.probes:
+            probes.begin_run(has_features)
+        for host in self._hosts.values():
+            self._observer, host.observer = host.observer, None
+        self._states = States(self._hosts, modules)
+        self._is_alike = self._states.first == script.first
+        self._twins = behaviour.twins(self._hosts, play, self._end, machine)
+        self._sent: list[object] = []
+
+    def _end(self, _: object) -> None:
+        self._is_alike = False
+
+    @limits_restored()
+    def is_alike(self, changed: Marks) -> bool:
+        """Whether each event that has entered a changed function leaves the same host again."""
+        self._changed = changed
+        for call in self._script.calls:
+            if not self._is_alike:
+                return False
+            if isinstance(call, Limit):
+                with self._behaviour.unprobed():
+                    set_limit(self._package, *call)
+                    self._twins.limit(*call)
+            elif call.hides_snapshot:
+                with snapshot_hidden(MemoryStorage), self._twins.without_snapshot():
+                    self._make(call)
+            else:
+                self._make(call)
+        return self._is_alike and self._states.of_all() == self._script.last
+
+    def _make(self, call: Call) -> None:
+        event = call.kind(*call.arguments)
+        event.now = call.now
+        if type(event) is Deliver:
+            if type(event.message) is int:
+                event.message = self._sent[event.message]
+            else:
+                self._twins.offer(event.message)
+        self._checksum = call.checksum if call.entered & self._changed else None
+        try:
+            self._twins.follow(event, self._handle)
+        except Exception:
+            self._is_alike &= call.raises
+
+    def _handle(self, event: Event) -> None:
+        if self._checksum is not None:
+            self._states.before(event)
+        try:
+            self._sent += self._hosts[event.host].handle(event)
+        except Exception as error:
+            self._compare(event, error)
+            raise
+        self._compare(event, None)
+        if self._observer is not None:
+            self._observer(event)
+
+    def _compare(self, event: Event, error: Exception | None) -> None:
+        if self._checksum is not None:
+            self._is_alike = False  # also if the host has no checksum now
+            self._is_alike = self._states.after(event, error) == self._checksum

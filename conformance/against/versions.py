@@ -1,0 +1,135 @@
+"""The old and the new code, each loaded and with its probes."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from functools import cached_property
+from importlib import import_module
+from pathlib import Path
+
+from conformance.against.changes import Changes
+from conformance.against.digests import digests_of, functions_in, plain_tree
+from conformance.against.loading import Copy
+from conformance.against.probes import Probes
+from conformance.against.revision import Files, Revision, read_working_tree
+from conformance.against.statements import Version, module_of
+from conformance.against.twins import OldCode
+from conformance.making.runs import Runs
+from spec.language import IonianError
+
+_JUDGE = ("conformance", "impl", "model_check", "proofs", "spec")
+_IN_NO_RUN = ("impl/runtime/", "impl/latency/")
+
+
+def root() -> Path:
+    """The folder from which Python imports `impl`."""
+    return Path(import_module("impl").__path__[0]).parent
+
+
+class Versions:
+    """Both versions of one implementation. Raises IonianError if one cannot be used."""
+
+    def __init__(self, runs: Runs, revision: Revision, files: Files) -> None:
+        self.runs, self.revision = runs, revision
+        package = runs.cluster.package()
+        self.old = Version(revision.files, package, str(revision))
+        self.new = Version(files, package, "the working tree")
+        self.old_digests, self.new_digests = digests_of(self.old), digests_of(self.new)
+        self.are_alike = self.old_digests.whole == self.new_digests.whole
+        refusals = [error.__name__ for error in runs.cluster.refusals]
+        self.changes = Changes(self.new if self.are_alike else self.old, self.new, refusals)
+        self.modules = tuple(sorted(map(module_of, self.new.trees)))
+        self.new_probes = self._probe_new_code()
+        self.at_import = int.from_bytes(self.new_probes.marks, "little")
+        self.old_probes = Probes(self.old, self.changes.removed)
+        self.old_code = self._load_old_code()
+
+    def _probe_new_code(self) -> Probes:
+        places = {name: place for place, name in enumerate(self.new_digests.parts)}
+        marked: dict[ast.AST, int] = {
+            function: places[name]
+            for file, tree in self.new.trees.items()
+            for function, name in functions_in(tree, f"{file}:").items()
+            if name in places
+        }
+        probes = Probes(self.new, self.changes.added, marked)
+        # If nothing imports a file, nothing reaches it.
+        loaded = {f: sys.modules[module_of(f)] for f in probes.files if module_of(f) in sys.modules}
+        for file, module in loaded.items():
+            if not (module.__file__ or "").endswith(".py"):
+                raise IonianError(f"--against needs the source, but {file} is compiled; reinstall")
+        probes.prepare_all(loaded)
+        # Its import is over, so a second one shows what has run then.
+        second = Copy(self.new.files, probes)
+        for file in loaded:
+            second.module(module_of(file))
+        return probes
+
+    def _load_old_code(self) -> OldCode:
+        files, probes = self.revision.files, self.old_probes
+        copy, second = Copy(files), Copy(files, probes)
+        try:
+            for file in probes.files:
+                second.module(module_of(file))
+                probes.prepare(file, copy.module(module_of(file)))
+            return OldCode(copy, self.runs.cluster.package(), self.changes.renames)
+        except Exception as error:
+            cause = f"{type(error).__name__}: {copy.as_written(second.as_written(str(error)))}"
+            problem = f"the code of {self.revision} cannot be imported ({cause})"
+            raise IonianError(f"--against: {problem}; name a later commit") from None
+
+    # --- Files
+
+    @cached_property
+    def edited_files(self) -> list[str]:
+        """All files whose text differs. Git may give a file other line ends in the working tree."""
+        old, new = self.old.files, self.new.files
+        return [
+            file
+            for file in sorted({*old, *new})
+            if old.get(file, b"").splitlines() != new.get(file, b"").splitlines()
+        ]
+
+    @cached_property
+    def changed_files(self) -> list[str]:
+        """Those that differ in more than comments, layout, types and local names."""
+        return [file for file in self.edited_files if not self._has_same_tree(file)]
+
+    def _has_same_tree(self, file: str) -> bool:
+        try:
+            old, new = (plain_tree(version.files[file]) for version in (self.old, self.new))
+        except (KeyError, SyntaxError, ValueError):
+            return False
+        return ast.dump(old) == ast.dump(new)
+
+    def is_on_disk(self) -> bool:
+        """Whether the working tree still has the new version."""
+        return read_working_tree(root()) == self.new.files
+
+    def is_own(self, file: str) -> bool:
+        """Whether a file belongs to this implementation."""
+        return file in self.old.trees or file in self.new.trees
+
+    @cached_property
+    def judge(self) -> Files:
+        """All other files that can take part in a run, from where Python imports them."""
+        found = {}
+        for package in _JUDGE:
+            folder = Path(import_module(package).__path__[0])
+            for path in sorted([*folder.rglob("*.py"), *folder.rglob("routes.json")]):
+                file = path.relative_to(folder.parent).as_posix()
+                if (
+                    file not in self.new.trees
+                    and not file.startswith(_IN_NO_RUN)
+                    and path.is_file()
+                ):
+                    found[file] = path.read_bytes()
+        return found
+
+    def judge_reads(self, name: str) -> bool:
+        """Whether the code around the nodes may use an attribute or a function of this name."""
+        use = re.compile(rb'[."]%s\b' % name.encode())
+        around = [text for f, text in self.judge.items() if f.startswith(("conformance", "impl"))]
+        return any(map(use.search, around))

@@ -1,0 +1,120 @@
+"""A replay is faithful, and sees what no output shows. The cache only ever costs time."""
+
+import os
+import pickle
+import zlib
+from contextlib import nullcontext
+from functools import cache
+
+import pytest
+
+from conformance.against.behaviour import Behaviour
+from conformance.against.bench import Bench, RunName, Way
+from conformance.against.crew import Crew
+from conformance.against.revision import Revision, read_working_tree
+from conformance.against.tapes.cache import Cache
+from conformance.against.tapes.replay import Replay
+from conformance.against.tapes.states import States
+from conformance.against.tapes.tape import Tape
+from conformance.against.versions import Versions, root
+from conformance.campaign import IMPLEMENTATIONS
+from tests.conformance.planting import Replacement, setting
+
+
+@pytest.fixture(autouse=True)
+def own_cache(tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path))
+
+
+@cache
+def versions_of(name):
+    files = read_working_tree(root())
+    return Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
+
+
+def replays_alike(name, bench, run, mistake=None):
+    versions = versions_of(name)
+    script = pickle.loads(zlib.decompress(bench.cache.find(run, Tape).script))
+    behaviour = Behaviour(versions.old_code, has_twins=False)
+    with mistake.in_place() if mistake else nullcontext():
+        return Replay(script, versions.runs, behaviour, versions.modules).is_alike(-1)
+
+
+@pytest.mark.parametrize("name", IMPLEMENTATIONS)
+def test_the_same_code_replays_alike_after_every_event(name):
+    """This fails if the judge, or a kind of run, changes a host between its events."""
+    bench = Bench(versions_of(name))
+    kinds = {run.func.__name__: k for k, run in enumerate(IMPLEMENTATIONS[name].plan(2, 3))}
+    for kind, position in kinds.items():
+        if kind != "chaos":
+            run = RunName(2, 3, position)
+            fresh = bench.settle(run, afresh=True)
+            assert replays_alike(name, bench, run), kind
+            kept = bench.recall(run)
+            assert (kept.way, kept.outcome) == (Way.KEPT, fresh.outcome)
+
+
+def test_a_replay_sees_a_field_that_no_output_shows():
+    bench, run = Bench(versions_of("raft")), RunName(2, 3, 0)
+    bench.settle(run, afresh=True)
+    assert replays_alike("raft", bench, run)
+    hidden = setting("votes", lambda node: node.votes | {9: False} if node.leader else node.votes)
+    assert not replays_alike("raft", bench, run, Replacement("", "core.Raft.advance", hidden))
+
+
+def test_a_checksum_sees_shared_lists_and_drawn_numbers():
+    hosts = IMPLEMENTATIONS["raft"].cluster(3).hosts
+    states, node = States(hosts, versions_of("raft").modules), hosts[1].node
+    found = [states.of_all(), states.of_all()]
+    node.outbox = node.outbox_after_write
+    found.append(states.of_all())
+    hosts[1]._random(2)
+    assert len({*found, states.of_all()}) == 3
+
+
+def test_no_tape_speaks_for_a_replaced_function():
+    versions, run = versions_of("raft"), RunName(2, 3, 0)
+    Bench(versions).settle(run, afresh=True)
+    with Replacement("any", "core.Raft.tick", print).in_place():
+        assert Bench(versions).recall(run).way is Way.UNKNOWN
+
+
+@pytest.mark.parametrize("dies", [False, True])
+def test_helpers_change_no_result(dies, monkeypatch):
+    monkeypatch.setattr(os, "cpu_count", lambda: 2)
+    versions = versions_of("paxos")
+    bench = Bench(versions)
+    crew, runs = Crew(versions, bench), [RunName(seed, 1, 2) for seed in range(2, 8)]
+    crew._start()
+    try:
+        (helper,) = crew._helpers
+        helper.process.kill() if dies else helper.pipe.poll(None)
+        found = {settled.run: settled.outcome for settled in crew.settle(runs, afresh=True)}
+        assert dies or crew._helpers == [helper]
+    finally:
+        crew.stop()
+    assert found == {run: bench.settle(run, afresh=True).outcome for run in runs}
+
+
+def test_a_damaged_or_stale_file_is_left_out(tmp_path):
+    kept = Cache("judge")
+    kept.keep("run", [1000])
+    assert (kept.find("run", list), Cache("other judge").find("run", list)) == ([1000], None)
+    (file,) = (tmp_path / "tapes").iterdir()
+    whole = file.read_bytes()
+    for at in range(len(whole)):
+        for damaged in (whole[:at], whole[:at] + bytes([whole[at] ^ 1]) + whole[at + 1 :]):
+            file.write_bytes(damaged)
+            assert kept.find("run", list) is None
+
+
+def test_the_cache_is_bounded_and_keeps_what_was_used_last(tmp_path, monkeypatch):
+    monkeypatch.setattr("conformance.against.tapes.cache.MOST_BYTES", 150_000)
+    kept = Cache("judge")
+    for name in "abc":
+        kept.keep(name, bytes(100_000))
+    for file in (tmp_path / "tapes").iterdir():
+        os.utime(file, (1, 1))
+    kept.find("a", bytes)
+    kept.trim()
+    assert [name for name in "abc" if kept.find(name, bytes)] == ["a"]
