@@ -236,6 +236,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and "
             f"could talk, but n{min(late)} committed no new command"
         )
+        if down and not any(self.role(n) == "leader" for n in up):
+            wait += ". No node leads: a candidate must win without the nodes that are down"
         raise Stuck(wait, [host.describe() for host in up.values()])
 
     def _patience(self) -> int:
