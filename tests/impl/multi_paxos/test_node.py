@@ -39,7 +39,7 @@ from impl.multi_paxos import (
     WhatWasVoted,
     weighted,
 )
-from impl.multi_paxos.messages import _RULES, _consistency, _is_plain
+from impl.multi_paxos import messages as inside
 from impl.paxos import checks
 from tests.impl.multi_paxos.log_network import pieces, settle, well
 from tests.impl.multi_paxos.nodes import (
@@ -501,13 +501,14 @@ def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
             done(n)
 
 
+@pytest.mark.slow  # it names private functions
 @given(messages)
 def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refuse(
     message: Any,
 ) -> None:
-    if _is_plain(message):
-        checks.check(message, _RULES)
-        assert _consistency(message) is None
+    if inside._is_plain(message):
+        checks.check(message, inside._RULES)
+        assert inside._consistency(message) is None
 
 
 # --- The log
