@@ -6,8 +6,8 @@ from conformance.campaign import Campaign, find_implementation
 from conformance.judging.safety import NodeFacts, Safety
 from conformance.judging.violation import RefinementViolation
 from conformance.making.runs import Runs
-from conformance.own_raft import checker as own_checker
 from conformance.own_raft.cluster import OwnRaftCluster
+from conformance.own_raft.following import FollowedNode
 from conformance.raft.checker import Checker
 from conformance.raft.cluster import RaftCluster
 from impl.raft import Role
@@ -41,7 +41,7 @@ def test_the_monitor_alone_stops_a_wrong_leader(later, rule, monkeypatch):
 
 def test_the_monitor_alone_stops_a_users_raft(tmp_path, monkeypatch, capsys):
     (path := tmp_path / "usurper.py").write_text(USURPER)
-    monkeypatch.setattr(own_checker.Checker, "_take", lambda *_: None)
+    monkeypatch.setattr(FollowedNode, "follow", lambda *_: None)
     cluster = OwnRaftCluster(2, make_node=f"{path}:Node")
     cluster.tick(1)
     with pytest.raises(RefinementViolation):

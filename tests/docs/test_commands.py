@@ -28,6 +28,9 @@ ELSEWHERE = {
     *test_readme.COMMANDS,
     *(f"ionian {command}" for command in test_evidence.CHECKED),
     "ionian check paxos --acceptors 3 --ballots 4 --values 2 --max-time 1 --save runs/paxos",
+    # The user edits the file between these two; see tests/conformance/own_raft/test_harness.py.
+    "ionian refine impl adapter.py:Node --skeleton",
+    "ionian refine impl adapter.py:Node",
     # `.ci/ray` runs these two, in a network of their own.
     "ionian check raft --on ray",
     "ionian check paxos --ballots 4 --save DIR --on ray",

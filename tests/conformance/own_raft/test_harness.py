@@ -7,6 +7,7 @@ import pytest
 
 from conformance.judging.progress import Stuck, World
 from conformance.judging.violation import RefinementViolation
+from conformance.making.runs import UNDECIDED
 from conformance.making.situations import pass_time
 from conformance.own_raft import OwnRaftCluster
 from conformance.own_raft.applied import APPLIED
@@ -62,6 +63,13 @@ def test_the_state_machine_must_keep_up(progress):
     with pytest.raises(Stuck, match=r"has committed entry \d+, but did not apply it"):
         c.recover(World())
     c.close()
+
+
+def test_the_judge_of_progress_takes_an_adapter():
+    runs = runs_of(reference_to(changed(pre_vote=False)), progress=True)
+    with runs.surroundings():
+        outcome = runs.strained(0, 0, 3)
+    assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 0)
 
 
 def test_a_vote_may_arrive_just_after_its_election():
