@@ -71,7 +71,7 @@ class Readers:
             return encode_batch(batch, version)
         batch.forms = SECOND
         batch.baseline = self._reading.named_forms.news or None
-        is_plain = version == UNVERSIONED and batch.baseline is None
+        is_plain = version == UNVERSIONED and not self._own
         return encode_batch(batch, version, self._reading.format if is_plain else SECOND)
 
 
