@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +17,8 @@ import z3
 from model_check.prove.obligations import Obligation, obligations_of
 from model_check.prove.prover import Discharge
 from spec.former_names import present_name
-from spec.language import IonianError, Protocol
+from spec.language import IonianError, Protocol, ir
+from spec.language.errors import is_shipped
 
 
 def solver_version() -> str:
@@ -44,8 +46,28 @@ def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     for base in protocol.__mro__[1:]:
         if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
             hints = inherited_hints(base) | own
-            return {o: hints[o] for o in obligations_of(protocol) if o in hints}
+            alike = _alike_actions(protocol.ir, base.ir)
+            wanted = obligations_of(protocol)
+            asked = {o: replace(o, action=alike.get(o.action, o.action)) for o in wanted}
+            return {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
     return {}
+
+
+def _alike_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, str]:
+    """For a user's new action: the inherited one whose changes are most like its own.
+
+    An action that calls `super().timeout(n)` mostly needs the lemmas that `timeout` needs.
+    """
+    known, found = {action.name: ir.written(action) for action in base.actions}, {}
+    for action in own.actions:
+        if action.name not in known and not is_shipped(action.place.file):
+            changed = ir.written(action)
+            alike = [
+                (len(changed ^ other), name) for name, other in known.items() if changed & other
+            ]
+            if alike:
+                found[action.name] = min(alike)[1]
+    return found
 
 
 def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:

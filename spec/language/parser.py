@@ -28,7 +28,7 @@ from spec.language.dropping import (
 )
 from spec.language.enabling import Enabling
 from spec.language.environment import Environment
-from spec.language.errors import SpecError, nearest_or
+from spec.language.errors import SpecError, is_shipped, nearest_or
 from spec.language.live.functions import Definition, read_function
 from spec.language.live.marks import MARKED_HELPERS, PROPERTY_KINDS
 from spec.language.live.members import Declaration, Members
@@ -200,11 +200,10 @@ class Definitions:
         method = self.methods[name]
         if method.kind not in ("", *MARKED_HELPERS):
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
-            source.error(
-                node,
-                f"`{name}` {kind}, so nothing can call it",
-                "move the shared part to a method without a decorator",
-            )
+            instead = "move the shared part to a method without a decorator"
+            if is_shipped(method.source.file):
+                instead = f"write super().{name}(...) to use the inherited text"
+            source.error(node, f"`{name}` {kind}, so nothing can call it", instead)
         return self._helper(method, method=True)
 
     def inherited(self, method: Definition) -> ir.Helper | ir.Procedure:

@@ -5,6 +5,8 @@ import pytest
 from ionian import prove
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.cross_check import small_scopes
+from model_check.prove.ledger import read_ledger
+from model_check.prove.obligations import Obligation
 from model_check.prove.proof import check_provable, replaced_members
 from proofs import SHIPPED, shipped_proof
 from proofs.inherited import shipped_base, with_inherited
@@ -58,6 +60,14 @@ def test_a_replaced_action_gets_the_history_of_the_proof(load_spec):
     spec = load_spec(RAFT + STEALS).Mine
     body = with_inherited(lambda: spec).ir.action("become_leader").body
     assert [statement.variable for statement in body] == ["role", "leader_log", "acked"]
+
+
+def test_a_new_action_gets_the_hints_of_the_one_that_it_calls(load_spec):
+    text = "    @action\n" + FORGETS_PROMISE.replace("\n    def phase_2b", "    def vote")
+    spec = load_spec(PAXOS + text).Mine
+    hints = read_ledger(with_inherited(lambda: spec))
+    new, old = (hints[Obligation(name, "votes_bind")] for name in ("vote", "phase_2b"))
+    assert new.support == old.support
 
 
 def test_a_variant_restates_and_drops_lemmas(load_spec):

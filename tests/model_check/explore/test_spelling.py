@@ -89,6 +89,21 @@ def test_compiled_code_agrees_with_cpython(rounds, load_spec):
     assert compare(respelled(protocol, cover=True), Options(max_depth=7))["distinct"] > 100
 
 
+@pytest.mark.slow
+def test_a_sum_in_a_local_set_leaves_the_scope_only_if_it_is_stored(load_spec):
+    text = """
+    @action
+    def skip(self, n: Node) -> None:
+        later = Set({Note(p, self.round[p] + 1) for p in Node})
+        own = Set({Note(n, self.round[n] + 1)})
+        self.round[n] = Round(0)
+        if not own <= self.sent:
+            self.sent |= later - own
+"""
+    protocol = respelled(load_spec(HEAD + text).Post(Scope(node=2, round=2)))
+    assert compare(protocol, Options())["distinct"] > 10
+
+
 def test_a_set_of_messages_stays_one(load_spec):
     protocol = respelled(load_spec(HEAD).Post(), cover=True)
     assert "sent" in message_sets(protocol, Options(eager=True, cover=True))

@@ -3,6 +3,7 @@
 import pytest
 
 from ionian import Scope, ScopeError, SpecError, check, prove
+from ionian.cli.main import run
 from model_check.bounded.bmc import bmc
 from model_check.explore.contract import Options
 from spec.quorums import weighted
@@ -96,6 +97,15 @@ def test_a_proof_assumes_only_what_is_declared(meeting, is_proved, load_spec):
 def test_a_wrong_declaration_is_refused(old, new, words, load_spec):
     with pytest.raises(SpecError, match=words):
         load_spec(SPEC.replace(old, new))
+
+
+def test_the_export_defines_each_kind(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "store.py").write_text(SPEC)
+    assert run(["export", "tla", "store.py", "--writing", "1", "-o", "out"]) == 0
+    (module,) = (file.read_text() for file in tmp_path.rglob("*.tla"))
+    assert "ReadingQuorum == {q \\in SUBSET Node : Cardinality(q) = 4}" in module
+    assert "\\in WritingQuorum" in module
 
 
 def test_a_wrong_scope_is_refused(load_spec):

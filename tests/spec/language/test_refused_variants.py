@@ -7,6 +7,10 @@ from tests.spec.language.refusals import ABSTRACT, DECLARATIONS, refusal
 VARIANT = "class Less(Abstract, variant=True):\n    "
 CASES = [
     (
+        VARIANT + '«dropped_refinements = ("finish",)',
+        "`dropped_refinements` names `finish`, which is not among the refinements; remove it",
+    ),
+    (
         'class Less(Abstract):\n    «dropped_actions = ("finish",)',
         "only a variant may have `dropped_actions`; write `class Less(Base, variant=True)`",
     ),

@@ -38,7 +38,7 @@ def looseness_of(program: BoxProgram, names: Collection[str]) -> Looseness:
 def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
     """The spec at a small scope. None if the search is small itself, or has no such scope."""
     spec = type(protocol)
-    default, sizes = spec.default_scope, dict(protocol.scope.sizes)
+    default, sizes = _small_scope(spec), dict(protocol.scope.sizes)
     if options.start or (default and Ladder(spec, ()).includes(default, protocol.scope)):
         return None
     for name, sort in protocol.sort_names().items():
@@ -53,6 +53,14 @@ def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
         return BoxEngine(small, replace(options, workers=1))
     except IonianError:
         return None
+
+
+def _small_scope(spec: type[Protocol]) -> Scope | None:
+    """The default scope. A variant that raises that of a shipped spec does not make it small."""
+    own = spec.default_scope
+    shipped = next(base for base in spec.__mro__ if base.__module__.startswith("spec."))
+    known = getattr(shipped, "default_scope", None)
+    return own.replace(**known.sizes) if own and known else own
 
 
 def choose_loose(pilot: BoxEngine) -> list[str]:
