@@ -30,6 +30,7 @@ from model_check.explore.check import Result
 from model_check.explore.contract import Figures, Progress
 from model_check.explore.estimate import DISK_BYTES, estimate
 from model_check.explore.ladder import Ladder
+from model_check.explore.plan import ONE_PROCESS
 from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
 from spec.language import State, Step
@@ -60,10 +61,11 @@ def live_progress(
 
 def progress_line(now: Progress) -> Text:
     """The figures of a running search, on one line."""
-    if now.boxes:
-        boxes, tasks = counted(now.distinct_states, "box", "boxes"), counted(now.frontier, "task")
+    if now.boxes or now.diagrams:
+        unit = ("box", "boxes") if now.boxes else ("state", "states")
+        found, tasks = counted(now.distinct_states, *unit), counted(now.frontier, "task")
         costs = f"{now.seconds:.0f} s  memory {in_bytes(now.memory)}"
-        return Text(f"{boxes}  {tasks} left in this round  {costs}", style="dim")
+        return Text(f"{found}  {tasks} left in this round  {costs}", style="dim")
     rate = now.distinct_states / now.seconds if now.seconds else 0
     return Text(
         f"depth {now.depth}  {number(now.distinct_states)} distinct of "
@@ -84,6 +86,8 @@ def expectation(result: Result) -> str:
     """How large an unfinished search will be, from its levels so far."""
     if result.boxes:
         return "estimate: none for boxes; --no-boxes estimates the slower search over states"
+    if result.diagrams:
+        return "estimate: none for diagrams; --estimate is for the slower search over states"
     expected = estimate(result.levels, result.bounds.max_depth)
     if expected is None:
         return "estimate: too early to say how many states there are"
@@ -137,6 +141,8 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     """
     print_origin(out, result.origin)
     put(out, _searched(result), 0, style="dim")
+    if result.no_diagrams == ONE_PROCESS:
+        put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
     print_warnings(out, result)
     if stats:
         _print_reductions(out, result)
@@ -198,7 +204,7 @@ def _searched(result: Result) -> str:
     bounds = result.bounds
     found = [_states(result)]
     # The depth of covering leaves out the steps that only send, so it is not the length of a run.
-    if not result.cover:
+    if not result.cover and not result.depths_are_bounds:
         found.append(f"up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}")
     elif bounds.start:
         found.append(f"from {bounds.start}")
@@ -245,6 +251,8 @@ def _states(result: Result) -> str:
     """The number of states, and whether it is less than that of all reachable states."""
     if result.boxes:
         return f"{kept(result)} ({BOX})"
+    if result.diagrams:
+        return f"{kept(result)}{' after reductions' * bool(result.ignored)} (in diagrams)"
     return f"{kept(result)} after reductions" if reductions(result) else kept(result)
 
 
@@ -274,6 +282,10 @@ def _print_reductions(out: Console, result: Result) -> None:
         put(out, f"the boxes also hold unreachable states; loose: {loose}", 0, style="dim")
     if result.no_boxes:
         put(out, f"no boxes: {result.no_boxes}", 0, style="dim")
+    if result.no_diagrams not in ("", ONE_PROCESS):
+        put(out, f"no diagrams: {result.no_diagrams}", 0, style="dim")
+    if result.depths_are_bounds:
+        put(out, "depths are lower bounds: they leave out steps of a single node", 0, style="dim")
 
 
 def _print_audit(out: Console, result: Result | Simulation) -> None:
@@ -393,10 +405,12 @@ def _print_coverage(out: Console, result: Figures) -> None:
     table = Table(box=None, pad_edge=False)
     table.add_column("action", overflow="fold")
     in_boxes = isinstance(result, Result) and result.boxes
-    for heading in ("enabled in boxes",) if in_boxes else ("evaluated", "enabled", "new states"):
+    in_sets = in_boxes or (isinstance(result, Result) and result.diagrams)
+    only = "enabled in boxes" if in_boxes else "enabled"
+    for heading in (only,) if in_sets else ("evaluated", "enabled", "new states"):
         table.add_column(heading, justify="right")
     for name, count in result.coverage.items():
-        counts = [count.enabled] if in_boxes else [count.evaluated, count.enabled, count.new]
+        counts = [count.enabled] if in_sets else [count.evaluated, count.enabled, count.new]
         table.add_row(Text(name), *map(number, counts))
     out.print()
     out.print(table)

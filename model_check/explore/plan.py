@@ -21,6 +21,7 @@ from spec.language import IonianError, Protocol, ir
 from spec.language.errors import is_shipped, short_path
 
 ENGINES = ("native", "interpreter")
+ONE_PROCESS = "--save, --resume and --on ray have no diagrams"
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,8 @@ class Plan:
     warnings: tuple[str, ...]
     no_boxes: str
     """Why the search goes state by state, although boxes were asked for."""
+    no_diagrams: str = ""
+    """The same for diagrams."""
 
 
 def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") -> Plan:
@@ -51,7 +54,26 @@ def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") 
     if options.cover and not options.boxes and (reason := obstacle(options, on)):
         options = replace(options, cover=False)
         warnings.append(f"no covering, so more states: {reason}")
-    return Plan(options, tuple(warnings), no_boxes)
+    no_diagrams = "" if options.diagrams is False else _against_diagrams(protocol, options, on)
+    if no_diagrams:
+        options = replace(options, diagrams=False)
+    is_worth_saying = asked.diagrams or no_diagrams == ONE_PROCESS
+    return Plan(options, tuple(warnings), no_boxes, no_diagrams if is_worth_saying else "")
+
+
+def _against_diagrams(protocol: Protocol, options: Options, on: str | None) -> str:
+    """The option that rules diagrams out, in words; empty if there is none."""
+    reasons = (
+        (options.engine != "native", "only the native engine has them"),
+        (options.eager, "they keep all states; add --no-eager"),
+        (options.save or on, ONE_PROCESS),
+        (options.symmetry, "they keep all states; add --no-symmetry"),
+        (options.max_depth is not None, "they take many steps at once; leave --max-depth out"),
+        (options.constraints, "they take many steps at once; leave --constraint out"),
+        (options.refinement, "they check no refinement"),
+        (wanted(protocol, options), "liveness needs single states; choose a --property of safety"),
+    )
+    return next((reason for applies, reason in reasons if applies), "")
 
 
 def _boxes_if_possible(

@@ -9,6 +9,9 @@ from model_check.explore.native.boxes.program import BoxProgram
 from model_check.explore.native.boxes.search import BoxSearch
 from model_check.explore.native.covering.program import CoveringProgram
 from model_check.explore.native.covering.search import CoveringSearch
+from model_check.explore.native.diagrams.handover import explore_with_diagrams
+from model_check.explore.native.diagrams.program import DiagramProgram
+from model_check.explore.native.diagrams.split import Unsuited
 from model_check.explore.native.generating.codegen import Program
 from model_check.explore.native.generating.layout import Layout
 from model_check.explore.native.searching.engine import generating
@@ -31,6 +34,8 @@ def explore(protocol: Protocol, options: Options) -> Outcome:
         return CoveringSearch(protocol, options).run()
     if options.save:
         return SavedExplorer(protocol, options).run()
+    if options.diagrams is not False:
+        return explore_with_diagrams(protocol, options)
     return Explorer(protocol, options).run()
 
 
@@ -50,12 +55,16 @@ def source(
     eager: bool = False,
     cover: bool = False,
     boxes: bool = False,
+    diagrams: bool | None = False,
 ) -> str:
     """The generated program of a search, as `--print-code` shows it."""
     with generating():
         cover = cover or boxes
         options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
         protocol = respelled(protocol, cover)
+        if diagrams and not (symmetry or options.eager):
+            with suppress(Unsuited):
+                return DiagramProgram(protocol).source
         if boxes:
             with suppress(NotLocal):
                 return BoxProgram(Layout(protocol), options).source

@@ -4,11 +4,8 @@ from __future__ import annotations
 
 import functools
 import itertools
-import mmap
 import os
-import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
 
 import numpy as np
 import numpy.typing as npt
@@ -33,6 +30,7 @@ from model_check.explore.native.boxes.program import BoxProgram, TestGroup
 from model_check.explore.native.compiling.compiler import address_of, compiled
 from model_check.explore.native.searching.engine import Engine
 from model_check.explore.native.searching.late import digest
+from model_check.explore.native.storing.pages import reserved
 from model_check.explore.native.storing.table import Words
 from model_check.explore.reduction.locality import NotLocal
 from spec.language import Protocol, State
@@ -43,7 +41,6 @@ NO_ROWS: Rows = np.zeros(0, np.int32)
 FIRST_CAPACITY = 8
 _ANSWER = ((np.dtype(np.int64), True), *[(np.int64, False)] * 4)
 _SECONDS_PER_ANSWER = 0.3e-6
-_MAP_NORESERVE = 0x4000
 
 
 class ManyMessages(Exception):
@@ -107,7 +104,7 @@ class Heap:
 
     def __init__(self, engine: BoxEngine, dialect: int, capacity: int) -> None:
         self.engine, self.nodes, self.capacity = engine, engine.program.nodes, capacity
-        self.words = words = _reserved()
+        self.words = words = reserved(MOST_HEAP, Long.END)
         size = (len(words) - Long.END) // 2
         for arena, start in ((Arena.LASTING, Long.END), (Arena.PASSING, Long.END + size)):
             words[arena : arena + 3] = start, start, start + size // 3
@@ -246,25 +243,3 @@ def numbers_in(bits: int) -> Iterator[int]:
     while bits:
         yield (bits & -bits).bit_length() - 1
         bits &= bits - 1
-
-
-def _reserved() -> Words:
-    """Addresses for a heap, which never moves. The system provides a page when it is written."""
-    count = MOST_HEAP // (32 if sys.platform == "win32" else 1)
-    while count > 4 * Long.END:
-        try:
-            return np.frombuffer(_mapping(8 * count), np.int64)
-        except OSError:
-            count //= 2
-    raise MemoryError
-
-
-def _mapping(size: int) -> mmap.mmap:
-    if sys.platform == "win32":
-        return mmap.mmap(-1, size)  # Windows sets all of it aside at once
-    flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS
-    pages = mmap.mmap(-1, size, flags=flags | _MAP_NORESERVE * (sys.platform == "linux"))
-    if sys.platform == "linux":
-        with suppress(OSError):  # a kernel without large pages
-            pages.madvise(mmap.MADV_HUGEPAGE, (8 * Long.END >> 21) + 1 << 21)
-    return pages

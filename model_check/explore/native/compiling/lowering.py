@@ -9,8 +9,8 @@ A compiled function may use:
 - names: Locals keep the type of their first value. Numbers and arrays of the module are constants;
   such an array may have rows. So are those of its classes, such as `Box.DEPTH`.
 - statements: assignments, `if`, `while`, `for` over a `range`, `break`, `continue`, `return`.
-- calls: `min`, `max`, `int`, `np.int64`, `np.uint64`, and other such functions without recursion,
-  which may return several numbers.
+- calls: `min`, `max`, `int`, `np.int64`, `np.uint64`, and other such functions, which may return
+  several numbers. A recursive function returns one signed number.
 
 Within this part, a function means what it means under CPython with NumPy's integers. One exception:
 a shift counts modulo 64. Everything else is refused. The text has no names of locals and no line
@@ -109,18 +109,25 @@ class _Module:
     def __init__(self) -> None:
         self.lines = ["declare void @llvm.memset.p0.i64(ptr, i8, i64, i1)", *_INTRINSICS]
         self._functions: dict[tuple[object, Signature], tuple[str, tuple[str, ...]]] = {}
+        self._unfinished: dict[tuple[object, Signature], str] = {}
+        self._recursive: set[str] = set()
         self._tables: dict[int, Value] = {}
 
     def function(
         self, function: Callable[..., Any], signature: Signature
     ) -> tuple[str, tuple[str, ...]]:
         """The name of a function for arguments of some types, and the types of its results."""
+        if name := self._unfinished.get((function, signature)):
+            self._recursive.add(name)
+            return name, ("int64",)
         if (function, signature) not in self._functions:
             name = f'@"{function.__name__}.{len(self._functions)}"'
-            self._functions[function, signature] = (
-                name,
-                _Function(self, function).define(name, signature, "internal"),
-            )
+            self._unfinished[function, signature] = name
+            results = _Function(self, function).define(name, signature, "internal")
+            del self._unfinished[function, signature]
+            if name in self._recursive and results != ("int64",):
+                raise TypeError(f"the recursive `{function.__name__}` must return a signed number")
+            self._functions[function, signature] = name, results
         return self._functions[function, signature]
 
     def table(self, array: Any) -> Value:

@@ -141,7 +141,7 @@ class Program:
     # --- properties
 
     def _check_state(self) -> None:
-        self._type_invariant()
+        write_type_invariant(self.writer)
         define(self.writer, "check_state(S, o, n, notes, seen)")
         self._check(["well_typed(S, o, n)", *map(_call, self.invariants)], on_step=False)
         chosen = self.options.properties
@@ -256,25 +256,26 @@ class Program:
             define(self.writer, _call(p))
             self.writer.line(f"return {Translator(self.writer, BEFORE, NEXT).value(p.body)}")
 
-    def _type_invariant(self) -> None:
-        """Check that every code lies within its type's range.
 
-        The bits of a code can hold larger numbers.
-        """
-        define(self.writer, "well_typed(S, o, n)")
-        for slot in self.layout.slots.values():
-            if slot.form != "fields" or isinstance(slot.variable.value_type, SetType):
-                continue
-            greatest = self.layout.greatest(slot.variable.value_type)
-            if greatest == (1 << slot.width) - 1:
-                continue
-            for i in range(slot.count):
-                word, shift = self.layout.position(slot, i)
-                self.writer.when(
-                    f"(S[o + {word}] >> {shift}) & {(1 << slot.width) - 1} > {greatest}",
-                    "return False",
-                )
-        self.writer.line("return True")
+def write_type_invariant(writer: Writer) -> None:
+    """Check that every code lies within its type's range.
+
+    The bits of a code can hold larger numbers.
+    """
+    define(writer, "well_typed(S, o, n)")
+    for slot in writer.layout.slots.values():
+        if slot.form != "fields" or isinstance(slot.variable.value_type, SetType):
+            continue
+        greatest = writer.layout.greatest(slot.variable.value_type)
+        if greatest == (1 << slot.width) - 1:
+            continue
+        for i in range(slot.count):
+            word, shift = writer.layout.position(slot, i)
+            writer.when(
+                f"(S[o + {word}] >> {shift}) & {(1 << slot.width) - 1} > {greatest}",
+                "return False",
+            )
+    writer.line("return True")
 
 
 def _call(p: ir.Property) -> str:

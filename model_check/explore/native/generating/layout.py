@@ -100,6 +100,8 @@ class Layout:
     fixed_words: int = 0
     coded: dict[type, int] = field(default_factory=dict)
     """The sizes of the sorts with their room (`spec/language/edge`). Codes are made for these."""
+    most_bits: int = 0
+    """A set with so many possible members is a mask, even beyond `BITSET_LIMIT`."""
 
     def __post_init__(self) -> None:
         self._decoded: dict[tuple[Type, int], Any] = {}
@@ -287,7 +289,7 @@ class Layout:
     def _slot(self, variable: Variable) -> Slot:
         """The form and the size of a variable's slot, without its place."""
         match variable.type:
-            case SetType(of=of) if not 0 < self.values(of) <= BITSET_LIMIT:
+            case SetType(of=of) if not 0 < self.values(of) <= max(BITSET_LIMIT, self.most_bits):
                 if self.width(of) > TAG_SHIFT:
                     raise self._too_large(
                         f"a member of `{variable.name}` needs more than {TAG_SHIFT} bits"

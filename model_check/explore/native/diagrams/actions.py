@@ -1,0 +1,75 @@
+"""Writes an action as code that lists its effects, each with the states that take it."""
+
+from __future__ import annotations
+
+from model_check.explore.native.diagrams.formulas import DOUBT, Formulas
+from model_check.explore.native.diagrams.split import Split, Unsuited
+from model_check.explore.native.generating.actions import NEXT
+from model_check.explore.native.generating.emitter import Writer
+from spec.language import ir
+
+_NEXT_ROW = f"{NEXT.array}[{NEXT.offset} + "
+
+
+class Effects(Formulas):
+    """Writes one action. `taken` is the topic of its steps, `leaving` of those out of the scope."""
+
+    def __init__(self, writer: Writer, split: Split, taken: int, leaving: int) -> None:
+        super().__init__(writer, split)
+        self.taken, self.leaving = taken, leaving
+        self.own_trail = ""
+
+    def write(self, act: ir.Action) -> None:
+        """Write the body of the action's function."""
+        first = len(self.writer.lines)
+        self.writer.line("leaves = False")
+        with self.bound(act.parameters), self.cases(states=self.states()):
+            self.own_trail, self.given = self.trail, self.given[-1:]
+            self._run(act.body)
+            self._copy()
+            with self.writer.block("if not well_typed(C, c, m):"):
+                self.ask(DOUBT)
+                self.writer.line("continue")
+            self.writer.line(f"add_step(H, {self.taken}, {self.states()})")
+        # A bit that a step writes is known afterwards: both rows of the view get it.
+        lines = self.writer.lines
+        for at in reversed(range(first, len(lines))):
+            if lines[at].lstrip().startswith(_NEXT_ROW):
+                lines.insert(at + 1, lines[at].replace(_NEXT_ROW, f"{_NEXT_ROW}WORDS + "))
+
+    def leave_if(self, condition: str) -> None:
+        """End the present case if its step leaves the scope."""
+        if not self.trail or self.trail != self.own_trail:
+            raise Unsuited("a condition may leave the scope")
+        with self.writer.block(f"if {condition}:"):
+            self.ask(self.leaving)
+            self.writer.leave()
+
+    def _copy(self) -> None:
+        if not self.copied:
+            self.copied, self.now = True, NEXT
+            self.writer.line("copy_words(C, c, S, o, 2 * WORDS)")
+
+    def _Require(self, s: ir.Require) -> None:
+        if not self.varies(s):
+            super()._Require(s)
+            return
+        guard = self.writer.local(self.diagram(s.condition), "d")
+        applies = f"{self.in_force(s.rule)} and " if s.rule else ""
+        with self.writer.block(f"if {applies}not narrow(H, {self.trail}, {guard}):"):
+            self.writer.leave()
+
+    def _Store(self, s: ir.Store) -> None:
+        slot = self.layout.slots[s.variable]
+        match s.value:
+            case ir.SetOperation(
+                operator="|" | "-" as sign, left=ir.Read() as old, right=right
+            ) if slot.form == "fields" and (old.variable, old.keys) == (s.variable, s.keys):
+                # The members that stay are not read, so they make no cases.
+                members, keys = self._named(right), [self.atom(key) for key in s.keys]
+                self._copy()
+                word, shift = self.place_of(keys, slot)
+                change = "|= " if sign == "|" else "&= ~"
+                self.writer.line(f"{_NEXT_ROW}{word}] {change}({members} << {shift})")
+            case _:
+                super()._Store(s)
