@@ -9,6 +9,7 @@ Modules:
 
 - `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
 - `against_release.py`: searches with reductions, also beside an earlier release.
+- `diagrams.py`: searches over decision diagrams, beside the search over single states.
 - `in_turns.py`: the cores and `refine impl` beside an earlier release.
 - `code_proofs.py`: `prove impl`, whole and after a change.
 - `progress.py`: `prove raft --progress` beside `prove raft`.

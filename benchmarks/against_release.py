@@ -100,7 +100,8 @@ def _times(ratio: float) -> str:
     return f"{ratio:.2f} times as long" if ratio >= 1 else f"{1 / ratio:.2f} times as fast"
 
 
-def _median(runs: Sequence[Run]) -> Run:
+def median(runs: Sequence[Run]) -> Run:
+    """The median time of some runs, with their greatest memory."""
     seconds = statistics.median(run.seconds for run in runs)
     return Run(seconds, runs[0].states, max(run.memory for run in runs))
 
@@ -160,14 +161,16 @@ class Comparison:
         return Ratio(f"{work}, search", ours, "195e72b9, Raft 3/3/2", self._unit, most)
 
     def _paxos(self, ballots: int) -> Ratio:
-        ours, theirs = (side.search(f"paxos --ballots {ballots}") for side in (self.new, self.old))
-        _demand_equal(ours, theirs)
+        # The idle bound keeps every release to single states.
+        words = f"paxos --ballots {ballots} --max-depth 99"
+        ours, theirs = (side.search(words) for side in (self.new, self.old))
+        demand_equal(ours, theirs)
         return Ratio(f"Paxos 3/{ballots}/2, search without reductions", ours, "195e72b9", theirs, 1)
 
     def first_run(self) -> Iterator[Ratio]:
         """The default scope, with an empty cache."""
         pairs = [(self.new.cold("raft"), self.old.cold("raft")) for _ in range(3)]
-        ours, theirs = map(_median, zip(*pairs, strict=True))
+        ours, theirs = map(median, zip(*pairs, strict=True))
         yield Ratio("`check raft`, cold command", ours, "195e72b9", theirs, 0.55)
 
     def thorough(self) -> Iterator[Ratio]:
@@ -180,7 +183,7 @@ class Comparison:
         five = "raft --nodes 5 --index 1"
         for scope, words in (("3/3/2", "raft --terms 3"), ("5/2/1", five)):
             theirs = self.old.search(five) if words == five else self._unit
-            ours = _median([self.new.search(words) for _ in range(4)][1:])  # the first one compiles
+            ours = median([self.new.search(words) for _ in range(4)][1:])  # the first one compiles
             yield Ratio(f"Raft {scope}, search", ours, "195e72b9", theirs, 0.1, theirs.memory / 3)
 
     def larger(self) -> Iterator[Ratio]:
@@ -192,7 +195,7 @@ class Comparison:
     def workers(self) -> Iterator[Ratio]:
         """Two threads beside one."""
         two = self.new.search("raft --terms 4", workers=2)
-        _demand_equal(self._four_terms, two)
+        demand_equal(self._four_terms, two)
         yield Ratio("Raft 3/4/2, search with 2 workers", two, "1 worker", self._four_terms, 1 / 1.6)
 
     def ray(self) -> Iterator[Ratio]:
@@ -211,7 +214,7 @@ class Comparison:
             two = self.new.search("raft --terms 4 --on ray", RAY_ADDRESS=cluster.address)
         finally:
             cluster.shutdown()
-        _demand_equal(one, two)
+        demand_equal(one, two)
         yield Ratio("Raft 3/4/2, search on 2 simulated machines", two, "1 worker", one, 1 / 1.2)
 
     def members(self) -> Iterator[Ratio]:
@@ -233,11 +236,12 @@ class Comparison:
             raise BenchmarkError(missing)
         space = explorers.Space("paxos", {"acceptor": 3, "ballot": 4, "value": 2})
         best = min(explorers.spin(space), key=lambda found: found.median)
-        _demand_equal(one, spin := Run(best.median, best.states))
+        demand_equal(one, spin := Run(best.median, best.states))
         yield replace(paxos, beside=best.explorer, theirs=spin, most=1 / 2)
 
 
-def _demand_equal(one: Run, other: Run) -> None:
+def demand_equal(one: Run, other: Run) -> None:
+    """Raise BenchmarkError unless two searches count the same states."""
     if one.states != other.states:
         raise BenchmarkError(f"the searches disagree: {one.states:,} and {other.states:,} states")
 

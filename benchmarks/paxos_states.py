@@ -4,6 +4,7 @@
 No message is ever removed, so a state is the set of messages sent, and its depth is their number.
 Every such set can be sent ballot by ballot. What a ballot may send depends only on the last vote of
 each acceptor. So it is enough to count how many sets of each size lead to each tuple of last votes.
+Their order does not matter.
 """
 
 from __future__ import annotations
@@ -24,9 +25,11 @@ def levels(acceptors: int, ballots: int, values: int) -> list[int]:
     ways: Counter[tuple[Votes, int]] = Counter({((_NO_VOTE,) * acceptors, 0): 1})
     for ballot in range(ballots):
         before, ways = ways, Counter()
+        last_votes = {votes for votes, _ in before}
+        courses = {votes: Counter(_courses(votes, ballot, values)) for votes in last_votes}
         for (votes, sent), number in before.items():
-            for after, more in _courses(votes, ballot, values):
-                ways[after, sent + more] += number
+            for (after, more), times in courses[votes].items():
+                ways[after, sent + more] += number * times
     return [
         sum(number for (_, sent), number in ways.items() if sent == depth)
         for depth in sorted({sent for _, sent in ways})
@@ -42,7 +45,7 @@ def _courses(votes: Votes, ballot: int, values: int) -> Iterator[tuple[Votes, in
             highest = {max(quorum) for quorum in combinations(promised, len(votes) // 2 + 1)}
             for value in range(values) if _NO_VOTE in highest else {value for _, value in highest}:
                 for after in product(*((vote, (ballot, value)) for vote in votes)):
-                    yield after, 2 + promises + after.count((ballot, value))
+                    yield tuple(sorted(after)), 2 + promises + after.count((ballot, value))
 
 
 if __name__ == "__main__":

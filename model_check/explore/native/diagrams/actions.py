@@ -61,10 +61,9 @@ class Effects(Formulas):
 
     def _Store(self, s: ir.Store) -> None:
         slot = self.layout.slots[s.variable]
-        match s.value:
-            case ir.SetOperation(
-                operator="|" | "-" as sign, left=ir.Read() as old, right=right
-            ) if slot.form == "fields" and (old.variable, old.keys) == (s.variable, s.keys):
+        old = ir.Read(type=s.value.type, variable=s.variable, keys=s.keys)
+        match s.value if slot.form == "fields" else None:
+            case ir.SetOperation(operator="|" | "-" as sign, left=left, right=right) if left == old:
                 # The members that stay are not read, so they make no cases.
                 members, keys = self._named(right), [self.atom(key) for key in s.keys]
                 self._copy()

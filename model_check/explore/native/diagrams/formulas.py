@@ -167,9 +167,10 @@ class Formulas(ActionTranslator):
         return replace(read, keys=keys)
 
     def _of_possible_bits(self) -> Translator:
-        now, after = (replace(row, offset=f"{row.offset} + WORDS") for row in (self.now, NEXT))
+        rows = self.before, self.now, NEXT
+        before, now, after = (replace(row, offset=f"{row.offset} + WORDS") for row in rows)
         plain = Translator(self.writer, now, after)
-        plain.names = self.names
+        plain.before, plain.names = before, self.names
         return plain
 
     def ask_where(self, e: ir.Expr, truth: bool, topic: int) -> None:
@@ -238,6 +239,8 @@ class Formulas(ActionTranslator):
             return f"({' | '.join(entries)})"
         code = self._field(e, *self.place_of([self.atom(key) for key in e.keys], slot))
         return f"({code} != 0)" if e.type == BOOL else code
+
+    _ReadBefore = _Read
 
     def _field(self, e: ir.Read, word: int | str, shift: int | str) -> str:
         assert self.trail

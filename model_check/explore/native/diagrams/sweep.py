@@ -9,8 +9,8 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass
 from typing import TypeVar
 
-from model_check.explore.native.diagrams.program import Kind
 from model_check.explore.native.diagrams.parcel import States
+from model_check.explore.native.diagrams.program import Kind
 from model_check.explore.native.diagrams.split import Unsuited
 from model_check.explore.native.diagrams.task import (
     ENDLESS,
@@ -39,7 +39,7 @@ class Crew:
         self._idle = queue.LifoQueue[Heap]()
         for heap in self._heaps:
             self._idle.put(heap)
-        self._pool = ThreadPoolExecutor(workers)
+        self._pool = ThreadPoolExecutor(workers, "diagrams")
 
     def submit(self, work: Callable[[Heap], T]) -> Future[T]:
         """Let a thread do some work."""

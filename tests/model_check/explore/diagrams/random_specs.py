@@ -27,6 +27,7 @@ from model_check.explore.native.diagrams import program
 from model_check.explore.native.diagrams.search import DiagramSearch
 from model_check.explore.native.diagrams.split import Split, Unsuited
 from model_check.explore.native.generating.layout import Layout
+from model_check.explore.spelling.steps import respelled
 from spec.language import IonianError, SpecError
 from tests.model_check.explore.boxes.random_clusters import Author
 from tests.spec_files import load
@@ -95,7 +96,7 @@ def compare(protocol, options):
     if plain is not None and plain.stopped:
         return "too large"
     try:
-        found = DiagramSearch(protocol, options, FREE_WORK).run()
+        found = DiagramSearch(respelled(protocol), options, FREE_WORK).run()
     except Unsuited as reason:
         return "undefined" if plain is None else f"unsuited: {str(reason)[-42:]}"
     except SpecError:
