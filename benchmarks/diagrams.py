@@ -96,7 +96,7 @@ def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool
     header = ["work", "states", "memory", "s", "beside", "ratio"]
     print(table(header, (ratio.row for ratio in ratios)), end="\n\n")
     print_targets(ratio.target for ratio in ratios)
-    figures = table(header[:4], (ratio.row[:4] for ratio in ratios))
+    figures = table(["work", "s", "memory"], (ratio.figures for ratio in ratios))
     return found.page(_PAGE, {}, rows=figures), found.failed
 
 

@@ -88,7 +88,8 @@ def explore(space: Space) -> list[Exploration]:
     The counts must always be the same, and every property must hold.
     """
     depth = () if space.max_depth is None else ("--max-depth", str(space.max_depth))
-    command = ("check", space.spec, *space.scope, "--no-symmetry", "--no-eager", *depth)
+    plain = ("--no-symmetry", "--no-eager", "--no-diagrams")
+    command = ("check", space.spec, *space.scope, *plain, *depth)
     found = []
     for workers in space.workers:
         # The first run compiles the program. The others take it from the cache.

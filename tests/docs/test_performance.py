@@ -11,6 +11,7 @@ TEMPLATES = [
     "__main__:_PAGE",
     "against_release:_PAGE",
     "code_proofs:_PAGE",
+    "diagrams:_PAGE",
     "guidance:PAGE",
     "implementation:_PAGE",
     "progress:_PAGE",

@@ -19,7 +19,7 @@ TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES)
 PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
-QUICK = ["", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
+QUICK = ["", ".diagrams", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
 ROWS = ("core", "multi_paxos", "refinement", "against")
 IN_TURNS = "-m benchmarks.in_turns {} --rows {}"
 SMALLER = {

@@ -30,6 +30,7 @@ So it finds a shortest run, which CPython replays.
 that diagrams lack, for an expression without a value, and if diagrams turn out slower. Work is
 counted, and results are summed up in a fixed order. So no result depends on the number of workers.
 
+- `handover.py`: decides when diagrams take over.
 - `search.py`: runs the sweeps, and makes the outcome.
 - `runs.py`: finds the run to a violation. `probe.py`: the audit.
 - `sweep.py`: the rounds of tasks. `task.py`: one task. `parcel.py`: reads and writes parcels.
