@@ -90,6 +90,28 @@ def address_of(function: Callable[..., Any], types: Types, seconds: float) -> in
     return function._version(types).address
 
 
+def with_arrays(function: Callable[..., Any], *arrays: Any) -> Callable[..., Any]:
+    """A result of `compiled` with its first arguments, for many short calls.
+
+    The other arguments are signed numbers. Optimized code is then called without any checks.
+    """
+    if not isinstance(function, Entry):
+        return functools.partial(function, *arrays)
+    words = [word for array in arrays for word in (array.ctypes.data, array.size)]
+    version: _Version | None = None
+
+    def call(*numbers: int) -> Any:
+        nonlocal version
+        if version is not None and version.patience == math.inf:
+            return version.call(*words, *numbers)
+        result = function(*arrays, *numbers)
+        types = (*((array.dtype, True) for array in arrays), *[(np.int64, False)] * len(numbers))
+        version = function._versions[types]
+        return result
+
+    return call
+
+
 class Entry:
     """A function that runs as machine code, without Python's lock.
 

@@ -6,12 +6,11 @@ import functools
 import math
 import os
 import random
-from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from model_check.explore.native.compiling import kernel
-from model_check.explore.native.compiling.compiler import Compiled, compiled
+from model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
 from model_check.explore.native.diagrams.kernel import commands
 from model_check.explore.native.diagrams.kernel.records import (
     ADDRESS_BITS,
@@ -83,7 +82,7 @@ class Report:
     new: States | None = None
     """Only without leaps."""
     exits: list[States] = field(default_factory=list)
-    counts: Counter[int] = field(default_factory=Counter)
+    counts: dict[int, int] = field(default_factory=dict)
     depths: dict[int, int] = field(default_factory=dict)
     examples: dict[int, list[int]] = field(default_factory=dict)
 
@@ -103,6 +102,8 @@ class Heap:
         words[At.LIMIT] = words.size - _SPARE_WORDS
         for level, row in enumerate(self.split.owned):
             words[Area.OWNED + level * MOST_WORDS :][: len(row)] = row
+        self._kernel = with_arrays(engine.obey, words)
+        self._program = with_arrays(engine.code.evaluate, words, self.notes)
 
     def stop(self) -> None:
         """Let compiled code return, from another thread. The heap is then of no more use."""
@@ -157,26 +158,26 @@ class Heap:
 
     def obey(self, command: int, first: int = 0, second: int = 0) -> int:
         """Call the kernel."""
-        found = self.engine.obey(self.words, command, int(first), int(second))
+        found = self._kernel(command, int(first), int(second))
         self._raise_trouble()
         return int(found)
 
     def _evaluate(self, part: int) -> None:
         try:
-            self.engine.code.evaluate(self.words, self.notes, part)
+            self._program(part)
         except TypeError as error:  # the first call compiles
             raise Unsuited("their program for this spec cannot be compiled") from error
         self._raise_trouble()
 
     def _raise_trouble(self) -> None:
-        trouble = self.words[At.TROUBLE]
+        trouble = self.words.item(At.TROUBLE)
         if trouble == Trouble.STOPPED:
             raise KeyboardInterrupt
         if trouble == Trouble.NO_MEMORY:
             raise MemoryError
         if trouble == Trouble.TOO_SLOW:
             raise Unsuited(SLOWER)
-        if trouble or self.notes[kernel.FULL]:
+        if trouble or self.notes.item(kernel.FULL):
             raise Unsuited("a node has too many local states, or an expression too many cases")
 
     @property
@@ -195,20 +196,25 @@ class Heap:
 
     def _answer(self, report: Report) -> None:
         report.states, *answers = self._counts()
-        topics = self.engine.program.topics
-        for question, count in zip(self.questions.tolist(), answers, strict=True):
-            if not count:
-                continue
-            number = question[Question.TOPIC]
-            report.counts[number] += count
-            topic = topics[number]
-            if topic.kind is Kind.WITNESS:
-                self.obey(Command.MEASURE, question[Question.GUARD])
-                depth = int(self.words[At.NEAREST]) + topic.on_step
-                report.depths[number] = min(depth, report.depths.get(number, depth))
-            elif topic.kind is Kind.VIOLATION and number not in report.examples:
-                states = self.packed(self.obey(Command.MEASURE, question[Question.GUARD]))
-                report.examples[number] = states.pick(random.Random(0))
+        topics, counts, step = self.engine.program.topics, report.counts, Kind.STEP
+        numbers, guards = (
+            self.questions[:, at].tolist() for at in (Question.TOPIC, Question.GUARD)
+        )
+        for number, guard, count in zip(numbers, guards, answers, strict=True):
+            if count:
+                counts[number] = counts.get(number, 0) + count
+                if topics[number].kind is not step:
+                    self._note_finding(report, number, guard)
+
+    def _note_finding(self, report: Report, number: int, guard: int) -> None:
+        topic = self.engine.program.topics[number]
+        if topic.kind is Kind.WITNESS:
+            self.obey(Command.MEASURE, guard)
+            depth = int(self.words[At.NEAREST]) + topic.on_step
+            report.depths[number] = min(depth, report.depths.get(number, depth))
+        elif topic.kind is Kind.VIOLATION and number not in report.examples:
+            states = self.packed(self.obey(Command.MEASURE, guard))
+            report.examples[number] = states.pick(random.Random(0))
 
     def _counts(self) -> list[int]:
         """The number of new states, then the answer to each question."""
