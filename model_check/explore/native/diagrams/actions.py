@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from model_check.explore.native.diagrams.formulas import DOUBT, Formulas
-from model_check.explore.native.diagrams.split import Split, Unsuited
+from model_check.explore.native.diagrams.split import Split
 from model_check.explore.native.generating.actions import NEXT
 from model_check.explore.native.generating.emitter import Writer
+from model_check.explore.native.generating.ranges import check_ranges
 from spec.language import ir
+from spec.language.edge.steps import explicit
 
 _NEXT_ROW = f"{NEXT.array}[{NEXT.offset} + "
 
@@ -17,15 +21,16 @@ class Effects(Formulas):
     def __init__(self, writer: Writer, split: Split, taken: int, leaving: int) -> None:
         super().__init__(writer, split)
         self.taken, self.leaving = taken, leaving
-        self.own_trail = ""
 
     def write(self, act: ir.Action) -> None:
         """Write the body of the action's function."""
+        act = replace(act, body=explicit(self.layout.protocol.ir, act).body)
+        check_ranges(self.layout, [act])
         first = len(self.writer.lines)
         self.writer.line("leaves = False")
         with self.bound(act.parameters), self.cases(states=self.states()):
-            self.own_trail, self.given = self.trail, self.given[-1:]
-            self._run(act.body)
+            self.given = self.given[-1:]
+            self._run_to_end(list(act.body))
             self._copy()
             with self.writer.block("if not well_typed(C, c, m):"):
                 self.ask(DOUBT)
@@ -37,11 +42,11 @@ class Effects(Formulas):
             if lines[at].lstrip().startswith(_NEXT_ROW):
                 lines.insert(at + 1, lines[at].replace(_NEXT_ROW, f"{_NEXT_ROW}WORDS + "))
 
-    def leave_if(self, condition: str) -> None:
-        """End the present case if its step leaves the scope."""
-        if not self.trail or self.trail != self.own_trail:
-            raise Unsuited("a condition may leave the scope")
-        with self.writer.block(f"if {condition}:"):
+    def _Within(self, s: ir.Within) -> None:
+        if s.of_history:
+            super()._Within(s)
+            return
+        with self.writer.block(f"if not {self.value(s.condition)}:"):
             self.ask(self.leaving)
             self.writer.leave()
 

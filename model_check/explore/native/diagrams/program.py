@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model_check.behaviour.edge import guard_follows_sum
+from model_check.behaviour.edge import guard_follows_store
 from model_check.behaviour.evaluation import DEADLOCK
 from model_check.explore.native.compiling import runtime
 from model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
@@ -60,7 +60,7 @@ class DiagramProgram:
         self.writer = Writer(self.layout)
         self.topics = [Topic(Kind.DOUBT, "an expression may have no value, or history no room")]
         judged = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
-        check_ranges(self.layout, [*spec.actions, *judged, *spec.of_kind("may_end")])
+        check_ranges(self.layout, [*judged, *spec.of_kind("may_end")])
         write_type_invariant(self.writer)
         steps: dict[int, list[str]] = {NODE_STEPS: [], THE_REST: []}
         for action in spec.actions:
@@ -134,7 +134,7 @@ class DiagramProgram:
                 writer.line(f"ends = minus(H, ends, {formulas.diagram(meant.body)})")
         writer.line("stuck = ends")
         spec, doubt = self.protocol.ir, self._topic(Kind.DOUBT, _DOUBTFUL_END)
-        doubtful = [action for action in spec.actions if guard_follows_sum(action)]
+        doubtful = [action for action in spec.actions if guard_follows_store(spec, action)]
         for action in sorted(spec.actions, key=doubtful.__contains__):
             leaving = self.topics.index(Topic(Kind.LEAVING, action.name))
             writer.line(f"before, stuck = stuck, outside_topic(H, stuck, {leaving})")

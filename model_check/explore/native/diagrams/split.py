@@ -50,7 +50,7 @@ class Split:
     def _named_by(self, type_: Type, code: int) -> int:
         """The first node in a value. In a message, that is mostly the sender."""
         if type_ == self.node:
-            return code
+            return min(code, self.levels)  # a sum may have a code beyond the last node
         if isinstance(type_, OptionType) and code:
             return self._named_by(type_.of, code - 1)
         for shift, part in self.layout.parts(type_) if isinstance(type_, RecordType) else ():

@@ -74,6 +74,16 @@ def test_a_guard_after_the_edge_of_the_scope_hides_no_deadlock(load_spec):
     assert check(spec, diagrams=True).property == "deadlock"
 
 
+def test_history_stops_no_step(load_spec):
+    start = action(
+        "start", "n: Node", ["not self.on[n]"], ["self.on[n] = True", "self.starts += 1"]
+    )
+    safe = claim("invariant", "safe", "self.starts == 0 or not all(self.on[n] for n in Node)")
+    text = cluster(start, safe).replace("done: bool", "starts: History[Round]")
+    spec = load_spec(text.replace("done = False", "starts = Round(0)")).Cluster
+    assert check(spec, diagrams=True).verdict == check(spec).verdict != "holds"
+
+
 def test_a_count_beyond_64_bits(load_spec):
     test = "any(self.round[p] == 0 for p in Node)"
     text = cluster(COUNT, action("wait", "n: Node", [test], []), TRUE, nodes=16, rounds=30)
