@@ -109,6 +109,9 @@ def median(runs: Sequence[Run]) -> Run:
 class Release:
     """Runs `ionian check` of a checkout. Caches and bytecode are in a temporary folder."""
 
+    program: tuple[str, ...] = ("-m", "ionian")
+    clock = staticmethod(time.perf_counter)
+
     def __init__(self, checkout: Path, folder: Path) -> None:
         self.checkout, self.folder = checkout, folder
         self.cache = tempfile.mkdtemp(dir=folder)
@@ -124,10 +127,10 @@ class Release:
             "IONIAN_CACHE_DIR": self.cache,
             "IONIAN_PROGRAM": "",
         }
-        command = [sys.executable, "-m", "ionian", "check", *words.split(), "--json", str(report)]
-        began = time.perf_counter()
+        command = [sys.executable, *self.program, "check", *words.split(), "--json", str(report)]
+        began = self.clock()
         call(command, words, folder=self.checkout, ends=(status,), **settings | environment)
-        return Run(time.perf_counter() - began)
+        return Run(self.clock() - began)
 
     def cold(self, words: str) -> Run:
         """A command with an empty cache."""

@@ -7,6 +7,7 @@ is the unit of the targets. Without it, that search of this checkout is.
 from __future__ import annotations
 
 import argparse
+import os
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
@@ -32,11 +33,22 @@ _SINGLE_STATES = "--no-boxes"
 """Both releases know this option, and search state by state with it."""
 
 
+class InProcessorTime(Release):
+    """Its commands time themselves by the processor, so other load matters little."""
+
+    program = (
+        "-c",
+        "import runpy, time; time.perf_counter = time.process_time; "
+        "runpy.run_module('ionian', run_name='__main__')",
+    )
+    clock = staticmethod(lambda: os.times().children_user + os.times().children_system)
+
+
 class Comparison:
     """The measurements. Each public method is one choice of `--rows`."""
 
     def __init__(self, checkout: Path, folder: Path, quick: bool) -> None:
-        self.old, self.new = Release(checkout, folder), Release(ROOT, folder)
+        self.old, self.new = InProcessorTime(checkout, folder), InProcessorTime(ROOT, folder)
         self.ballots = 2 if quick else 4
 
     @cached_property
@@ -96,7 +108,7 @@ def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool
     header = ["work", "states", "memory", "s", "beside", "ratio"]
     print(table(header, (ratio.row for ratio in ratios)), end="\n\n")
     print_targets(ratio.target for ratio in ratios)
-    figures = table(["work", "s", "memory"], (ratio.figures for ratio in ratios))
+    figures = table(["work", "processor s", "memory"], (ratio.figures for ratio in ratios))
     return found.page(_PAGE, {}, rows=figures), found.failed
 
 

@@ -53,7 +53,7 @@ def test_kinds_of_paxos(protocol, kind):
 
 
 def test_random_specs(tmp_path):
-    assert {"holds", "deadlock"} <= set(compare_all(range(9), tmp_path))
+    assert {"holds", "deadlock"} <= set(compare_all(range(12), tmp_path))
 
 
 @pytest.mark.long
