@@ -34,7 +34,8 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             "engine symmetry eager bounds properties distinct_states generated_states depth "
             "compile_seconds memory collision_chance"
             " property explanation trace coverage witnesses warnings search cover objection "
-            "not_checked untested_rules unjudged hidden audited_states boxes loose no_boxes",
+            "not_checked untested_rules unjudged hidden audited_states boxes loose no_boxes "
+            "diagrams no_diagrams depths_are_bounds",
             id="check",
         ),
         pytest.param(
