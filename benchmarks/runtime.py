@@ -53,7 +53,7 @@ _PAGE = """\
 Three processes on loopback share the cores and one disk, with default options, and sync every
 write. Commands have 16 bytes, and are submitted in the leader's process. PySyncObj, a Raft library
 for Python, writes nothing to disk here.
-A cluster with the code of commit d62713c0 takes turns with the present one.
+A cluster with the code of an earlier release takes turns with the present one.
 
 {rows}
 """

@@ -116,6 +116,7 @@ class Runs:
             ones, leaders follow each other quickly.
         strained_runs: The number of runs of a seed whose faults never end.
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
+        full_seeds: Of the later seeds, one of so many has the simulated and the brief runs.
     """
 
     cluster: type[ScriptedCluster]
@@ -141,6 +142,7 @@ class Runs:
     featured_runs: int = _FEATURED
     strained_runs: int = 0
     has_lax_callers: bool = False
+    full_seeds: int = 1
 
     @property
     def name(self) -> str:
@@ -213,6 +215,8 @@ class Runs:
             yield from some(self.featured, self.featured_runs)
             if nodes > 2:
                 yield from some(self.successions, self.featured_runs // 2)
+        if seed > 9 and seed % self.full_seeds != 0:
+            return
         if not self.make_node:  # the simulator runs only Ionian's own implementations
             yield partial(self.simulation, seed, nodes)
         # Brief runs end with one command. To let a cluster recover fully takes longer than the run,

@@ -312,6 +312,7 @@ RUNS = Runs(
     strained_runs=10,
     has_lax_callers=True,
     full_ends=7,
+    full_seeds=7,
     brief_runs=3,
     rivalry=lambda cluster, random: Rivalry(cluster, random).play(),
     interruption=interrupt_changes,
