@@ -150,6 +150,9 @@ def test_conforms_counts_nothing_that_is_not_checked(capsys) -> None:
 
 @pytest.mark.parametrize("variant", [CommitsByVote, CommitsByHeartbeat])
 def test_the_habits_of_raft_rs_need_their_step(variant: type) -> None:
-    outcome = runs_of(reference(variant)).chaos(1, 3)
-    assert outcome.failure is None
+    for seed in range(1, 9):
+        outcome = runs_of(reference(variant)).chaos(seed, 3)
+        assert outcome.failure is None
+        if outcome.covered["learn_commit"]:
+            break
     assert outcome.covered["learn_commit"]

@@ -202,7 +202,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
     search finds.
     """
     explore(PAXOS, Options(save=Save(tmp_path), max_depth=3))
-    # A saved search goes without covering.
+    # A saved search goes without covering and without diagrams.
     limits = {
         "engine",
         "workers",
@@ -215,6 +215,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "unfair",
         "audit",
         "cover",
+        "diagrams",
     }
     # A search over boxes has a format of its own: see `boxes/test_division.py`.
     assert {f.name for f in fields(Options)} == {
