@@ -33,12 +33,14 @@ class Asking(Protocol):
     notes: Set[Note]
     held: Map[Node, Set[Note]]
     top: Level
+    marked: Map[Level, bool]
 
     def init(self) -> None:
         """No notes."""
         self.notes = Set()
         self.held = Map({n: Set() for n in Node})
         self.top = Level(0)
+        self.marked = Map({x: False for x in Level})
 
     @action
     def write(self, n: Node, m: Node, x: Level) -> None:
@@ -99,8 +101,8 @@ class Asking(Protocol):
 
     @action
     def rank(self, n: Node, x: Level) -> None:
-        """What comes first leaves the scope for some members, so none may be passed over."""
-        require(not any(self.above_itself(m) and m.sender == n for m in self.notes))
+        """What comes first is undefined for some members, so none may be passed over."""
+        require(not any(self.is_below_a_mark(m) and m.sender == n for m in self.notes))
         self.top = x
 
     @action
@@ -114,6 +116,6 @@ class Asking(Protocol):
         """Whether a note is of n about k, its rank known."""
         return m.sender == n and m.of == k and m.rank is not None
 
-    def above_itself(self, m: Note) -> bool:
+    def is_below_a_mark(self, m: Note) -> bool:
         """Never so, where it has a value."""
-        return m.level + 1 <= m.level and m.of == m.sender
+        return self.marked[m.level + 1] and m.of == m.sender
