@@ -71,6 +71,7 @@ def test_histories_traces_and_progress_are_right(tmp_path, seed, runs, nodes):
         assert {kind for each in done for kind in each["faults"]} == set(KINDS)
 
 
+UNSERVED = "has still not|has been no leader|new client has"
 UNDONE = {
     "nodes do not compare outcomes": (
         [
@@ -88,7 +89,7 @@ UNDONE = {
     ),
     "only TCP ends a connection": (
         [(Peers._keep_pinging, "link.connection.ping()", "pass")],
-        "did not serve",
+        UNSERVED,
     ),
     "the guard of a removal asks the socket": (
         [
@@ -103,7 +104,7 @@ UNDONE = {
                 "return self._peers._link(peer).problem or ('' and ",
             ),
         ],
-        "members.*did not serve",
+        f"members.*({UNSERVED})",
     ),
     "a hand-over goes to any node, again and again": (
         [
@@ -111,7 +112,7 @@ UNDONE = {
             (Requests._has_passed, "return trial.request.target not in down", "return True"),
             (Requests._grant, "_REST * self._election_timeout", "0"),
         ],
-        "hand-over.*(did not serve|writes at node)",
+        f"hand-over.*({UNSERVED}|writes at node)",
     ),
     "a stale read does not wait after a start": (
         [(Driver._notice_catching_up, "if self.host.applied_index >=", "if 2**63 >=")],
@@ -147,6 +148,13 @@ def test_the_judge_of_progress_finds_a_member_that_never_learns_of_its_removal(m
         patch.setattr("impl.raft.removal.ask", lambda node: None)
         plan = next(plan for plan in plans if "not learned of the removal" in run(plan).error)
     assert run(plan).error == ""
+
+
+@pytest.mark.slow
+def test_the_judge_of_progress_demands_that_the_operator_succeeds(monkeypatch):
+    monkeypatch.setattr("impl.raft.Raft.transfer_leadership", lambda node, target: None)
+    plans = (Plan(seed, faults=("hand-over", "hung-disk"), clients=1) for seed in range(30))
+    assert any("the operator's call has not ended" in run(plan).error for plan in plans)
 
 
 def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):

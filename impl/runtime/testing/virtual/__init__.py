@@ -3,8 +3,8 @@
 - `loop.py`, `network.py`, `disk.py`: the simulated system. `life.py`: one process on it.
 - `nodes.py`: starts and kills replicas. `store.py`: their object. `load.py`: their clients.
 - `faults.py`: what goes wrong.
-- `lasting.py`: faults that never end, before the judge of `impl/progress`.
-- `run.py`: when it does, the operator's calls, and the progress that is demanded.
+- `run.py`: when it does, and the operator's calls. `lasting.py`: faults that never end.
+- `subject.py`: the replicas before the judge of `impl/progress`. `service.py`: what it is asked.
 - `objects/`: a last episode, with locks, queues, restores and classes that change.
 
 Not simulated: TLS, threads that overlap with the event loop, and the time that computing takes.

@@ -60,6 +60,7 @@ class Nodes:
         self._last_id = founders
         self._tasks: list[asyncio.Task[None]] = []
         addresses = {n: f"node-{n}:7000" for n in range(1, founders + 1)}
+        self.founders = tuple(addresses)
         self.members = [self._node(n, dict(addresses), joins=False) for n in addresses]
 
     def _node(self, number: int, members: dict[int, str], joins: bool) -> Node:

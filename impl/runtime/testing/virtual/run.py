@@ -1,14 +1,14 @@
 """A simulated run: some episodes of faults under load, in each of which an operator may act.
 
 The faults of an episode strike a minority of the nodes, or leave a majority able to talk. They
-last until every other node has served a write and a read, and a burst of writes has been quick.
+last until the judge of progress is content with every other node, and with the operator's call.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from random import Random
@@ -24,19 +24,15 @@ from impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faul
 from impl.runtime.testing.virtual.life import World
 from impl.runtime.testing.virtual.load import Load
 from impl.runtime.testing.virtual.loop import Stuck
-from impl.runtime.testing.virtual.network import FAST
 from impl.runtime.testing.virtual.nodes import Node, Nodes
 from impl.runtime.testing.virtual.objects import episodes
+from impl.runtime.testing.virtual.service import BOUND, Service
 from impl.runtime.testing.virtual.store import Passenger, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")
 KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting", *episodes.OF_OBJECTS)
 MOST_NODES = 9
 _EPISODES = 2
-_RECOVERY = 20.0
-"""Seconds for the first answers in an episode. The election timeout is 1 s."""
-_BURST = 6
-_BURST_SECONDS = 5.0
 _LONGEST = 1000.0
 
 
@@ -84,7 +80,7 @@ class _Scenario:
             snapshot_bytes=random.choice((500, 3000, 50_000)),
             lease=random.choice((None, None, Lease(random.choice((0.5, 1.5)), 0.05))),
             record=plan.traces,
-            timeout=_RECOVERY,
+            timeout=BOUND,
         )
         self._nodes = Nodes(world, plan.nodes, self._make, options)
         self._faults = Faults(world, self._nodes, random)
@@ -102,7 +98,9 @@ class _Scenario:
             async with asyncio.timeout(_LONGEST):
                 await asyncio.gather(*map(nodes.start, nodes.members))
                 self._load.start(self._plan.clients)
-                await self._demand_service(nodes.members, "at the start")
+                with self._judging("at the start") as service:
+                    await service.demand_answers(nodes.members)
+                    await service.demand_burst(nodes.members)
                 for _ in range(_EPISODES):
                     await self._episode()
                 if self._draw(["lasting"], 0.3 if self._plan.faults[1:] else 1):
@@ -117,7 +115,8 @@ class _Scenario:
         await self._load.end()
         members = self._nodes.members
         while len((await self._counts_at(members[0])).keys()) < self._plan.least_commands:
-            await asyncio.gather(*(self._demand(members[0], "at the end") for _ in range(20)))
+            with self._judging("at the end") as service:
+                await service.demand_writes(members[0], 20)
         for node in members:
             self.outcome.counts[node.id] = await self._counts_at(node)
 
@@ -164,7 +163,14 @@ class _Scenario:
         acting = asyncio.create_task(self._act(deed, self._random.choice(healthy), target))
         await asyncio.sleep(self._random.uniform(0, 0.5))
         serving = [node for node in healthy if deed != "members" or node is not target]
-        await self._demand_service(serving, during)
+        # A hand-over needs its target. A removal must leave a majority that is well.
+        left = len(self._nodes.members) - 1
+        is_promised = {"hand-over": target in healthy, "members": 2 * len(serving) > left}
+        with self._judging(during) as service:
+            await service.demand_answers(serving)
+            await service.demand_burst(serving)
+            if is_promised.get(deed, True):
+                await service.demand_end("the operator's call", acting)
         if names == ["slow"] and self._term() > term:
             raise _Found("a slow link alone has caused an election")
 
@@ -174,24 +180,21 @@ class _Scenario:
         await self._faults.heal()
         if deed == "members":
             await self._replace(target)
-        await self._demand_service(self._nodes.members, f"after {during[7:]}", burst=0)
+        with self._judging(f"after {during[7:]}") as service:
+            await service.demand_answers(self._nodes.members)
 
     async def _lasting_episode(self) -> None:
         self.outcome.faults.update(["lasting"])
         nodes, spare = self._nodes, self._nodes.new()
         self._outsiders += [*nodes.members, spare]
-        try:
+        with self._judging("during lasting faults"):
             await lasting.demand_progress(self._world, nodes, spare, self._load, self._random)
-        except judge.Stuck as stuck:
-            for line in (*stuck.since, *stuck.nodes):
-                self._world.tell(line)
-            raise _Found(f"during lasting faults, {stuck}") from None
 
     def _term(self) -> int:
         return max(node.replica.status().term for node in self._nodes.members if node.replica)
 
-    async def _act(self, deed: str, caller: Node, target: Node) -> None:
-        """The operator does not know which nodes are well. The call may fail, but do no harm."""
+    async def _act(self, deed: str, caller: Node, target: Node) -> str:
+        """The operator does not know which nodes are well. Returns why the call failed, if so."""
         calls: dict[str, Callable[[Replica[VirtualStore]], Awaitable[object]]] = {
             "hand-over": lambda replica: replica.transfer_leadership(target.id, timeout=_LONGEST),
             "members": lambda replica: replica.remove_member(target.id, timeout=_LONGEST),
@@ -199,8 +202,11 @@ class _Scenario:
         }
         if deed and caller.replica is not None and len(self._nodes.members) > 1:
             self._world.tell(f"the operator calls {deed} at node {caller.id}, for {target.id}")
-            with suppress(NotApplied, OutcomeUnknown):
+            try:
                 await caller.call(calls[deed])
+            except (NotApplied, OutcomeUnknown) as error:
+                return str(error)
+        return ""
 
     async def _replace(self, old: Node) -> None:
         """Whether or not its removal has happened, a new node takes its place."""
@@ -216,41 +222,12 @@ class _Scenario:
 
     # --- Progress
 
-    async def _demand_service(self, nodes: Sequence[Node], when: str, burst: int = _BURST) -> None:
-        rate = self._world.network.rate
-        size = 0 if rate == FAST else int(rate * self._random.uniform(1.5, 3))
-        slack = 0 if rate == FAST else 3 * (size + self._ballast) / rate
-
-        async def serve(node: Node) -> None:
-            await self._demand(node, when, seconds=_RECOVERY + slack)
-            await self._demand(node, when, seconds=_RECOVERY + slack, write=False)
-
-        async def serve_client() -> None:
-            if problem := await self._load.demand_by_client(_RECOVERY + slack):
-                raise _Found(f"{when}, the cluster did not serve a client: {problem}")
-
-        await _all([*map(serve, nodes), serve_client()])
-        if size:
-            await self._demand(self._random.choice(nodes), when, _RECOVERY + slack, size=size)
-        node = self._random.choice(nodes)
-        allowed = _BURST_SECONDS + slack + 6 * burst * self._world.network.delay
-        end = self._world.loop.now + allowed
-        for _ in range(burst):
-            await asyncio.sleep(0.05)
-            await self._demand(node, when, seconds=_RECOVERY + slack)
-        if self._world.loop.now > end:
-            raise _Found(f"{when}, {burst} writes at node {node.id} took over {allowed:.0f} s")
-
-    async def _demand(
-        self, node: Node, when: str, seconds: float = _RECOVERY, write: bool = True, size: int = 0
-    ) -> None:
-        if problem := await self._load.demand(node, write=write, seconds=seconds, size=size):
-            call = f"a write of {size} bytes" if size else "a write" if write else "a read"
-            raise _Found(f"{when}, node {node.id} did not serve {call}: {problem}")
-
-
-async def _all(calls: Sequence[Awaitable[None]]) -> None:
-    """Wait for all, and only then raise the first error."""
-    for outcome in await asyncio.gather(*calls, return_exceptions=True):
-        if outcome is not None:
-            raise outcome
+    @contextmanager
+    def _judging(self, when: str) -> Iterator[Service]:
+        """Ends the run with what the judge finds."""
+        try:
+            yield Service(self._world, self._nodes, self._load, self._random, self._ballast)
+        except judge.Stuck as stuck:
+            for line in (*stuck.since, *stuck.nodes):
+                self._world.tell(line)
+            raise _Found(f"{when}, {stuck}") from None
