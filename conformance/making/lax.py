@@ -22,15 +22,17 @@ from itertools import count
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from impl.host import Host, LogHost, events
+from impl.host import Host, events
 from impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
 
 if TYPE_CHECKING:
+    from impl.host import Host as _Any
+    from impl.host import LogHost as _Log
+    from impl.host import PaxosHost as _Paxos
     from impl.host import RaftHost as _Raft
-
-    _Log = LogHost
+    from impl.paxos import Acceptor, Message, Proposer
 else:  # `--against` mixes these classes into the hosts of another revision
-    _Log = _Raft = object
+    _Any = _Log = _Paxos = _Raft = object
 
 
 @dataclass(slots=True)
@@ -120,8 +122,8 @@ class _NotYet:
         pass
 
 
-class LaxCaller(_Log):
-    """Extends a host of a replicated log."""
+class LaxCaller(_Any):
+    """Extends a host, so that it often leaves `advance` for later."""
 
     owes_advance = False
     chance: Random
@@ -135,6 +137,41 @@ class LaxCaller(_Log):
     def has_work(self) -> bool:
         """Also while `advance` is due."""
         return self.owes_advance or super().has_work()
+
+    def advance(self) -> None:
+        """Confirm the last Ready."""
+        self.owes_advance = False
+
+    def crash(self, surviving: int = 0) -> None:
+        """Lose the node, and so what is owed to it."""
+        self.owes_advance = False
+        super().crash(surviving)
+
+
+class LaxPaxosCaller(LaxCaller, _Paxos):
+    """Extends a host of Single-Decree Paxos."""
+
+    _unconfirmed: list[Acceptor | Proposer]
+
+    def finish_write(self) -> list[Message]:
+        """End the write, and often leave `advance` for later."""
+        if self.chance.random() < 0.5:
+            return super().finish_write()
+        done, self.writing = self.writing or [], []
+        super().finish_write()
+        self._unconfirmed = [machine for machine, _ in done]
+        self.owes_advance = True
+        return [message for _, messages in done for message in messages]
+
+    def advance(self) -> None:
+        """Confirm the last Ready of each role."""
+        super().advance()
+        while self._unconfirmed:
+            self._unconfirmed.pop().advance()
+
+
+class LaxLogCaller(LaxCaller, _Log):
+    """Extends a host of a replicated log."""
 
     def propose_batch(self, commands: list[bytes]) -> None:
         """Pass a list, and then use it for something else."""
@@ -159,16 +196,11 @@ class LaxCaller(_Log):
 
     def advance(self) -> None:
         """Confirm the last Ready."""
-        self.owes_advance = False
+        super().advance()
         self.node.advance()
 
-    def crash(self, surviving: int = 0) -> None:
-        """Lose the node, and so what is owed to it."""
-        self.owes_advance = False
-        super().crash(surviving)
 
-
-class LaxRaftCaller(LaxCaller, _Raft):
+class LaxRaftCaller(LaxLogCaller, _Raft):
     """Extends a host of Raft. The checker still sees the true storage."""
 
     shown: LaxStorage
@@ -227,5 +259,6 @@ def relaxed(hosts: Mapping[int, Host], seed: int) -> dict[int, Host]:
 
 @cache
 def _lax(kind: type) -> type:
-    caller = LaxRaftCaller if hasattr(kind, "compact") else LaxCaller
+    of_log = LaxRaftCaller if hasattr(kind, "compact") else LaxLogCaller
+    caller = of_log if hasattr(kind, "propose_batch") else LaxPaxosCaller
     return type(kind.__name__, (caller, kind), {})

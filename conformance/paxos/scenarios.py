@@ -97,6 +97,7 @@ RUNS = Runs(
     SETTINGS,
     Workload("decree"),
     weighted=True,
+    has_lax_callers=True,
     proof="paxos",
 )
 """How `impl/paxos` is run. Plain chance finds more here than guided

@@ -1,5 +1,7 @@
 """The plain runs find mistakes that need a lax storage, lasting faults or steady writes."""
 
+from dataclasses import replace
+
 import pytest
 
 from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
@@ -8,6 +10,7 @@ from conformance.multi_paxos import MultiPaxosCluster
 from conformance.own_raft.cluster import OwnRaftCluster
 from conformance.raft import RaftCluster
 from examples.small_raft import Node
+from impl.paxos import Prepare, Promise
 from tests.conformance.planting import Replacement
 from tests.conformance.strain_mutants import CANDIDATES, LAX, OF_MULTI_PAXOS, STRAINED
 
@@ -41,6 +44,22 @@ def test_a_mistake_is_found(mistake):
         assert failure is not None
         assert type(failure.play.replay()[0]) is type(failure.error)
     assert failure.play.replay()[0] is None
+
+
+@pytest.mark.slow
+@pytest.mark.planted
+def test_a_caller_of_paxos_takes_answers_before_it_confirms_their_request():
+    def trusts_its_caller(step, machine, m):
+        ready = getattr(machine, "_handed_over", None)
+        asked = [a.ballot for a in ready.messages if type(a) is Prepare] if ready else []
+        assert not (type(m) is Promise and m.ballot in asked and ready.state), "too early"
+        step(machine, m)
+
+    lax = IMPLEMENTATIONS["paxos"]
+    with Replacement("", "machine.Receiver.step", trusts_its_caller, package="paxos").in_place():
+        seed = next(seed for seed in range(SEEDS) if lax.chaos(seed, 3).failure)
+        assert replace(lax, has_lax_callers=False).chaos(seed, 3).failure is None
+    assert lax.chaos(seed, 3).failure is None
 
 
 def led_by_n1(make, **settings):

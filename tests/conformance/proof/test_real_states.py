@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from conformance.campaign import IMPLEMENTATIONS
@@ -11,9 +13,12 @@ from ionian.cli.main import run
 from model_check.symbolic.values.signals import Claim
 from tests.conformance.proof.editing import Edit, edited
 
+# The invariant of Raft reads the fields of a plain storage, so a lax run does not evaluate it.
+RUNS = {**IMPLEMENTATIONS, "raft": replace(IMPLEMENTATIONS["raft"], has_lax_callers=False)}
+
 
 def findings(name, seeds):
-    outcomes = [IMPLEMENTATIONS[name].chaos(seed, 3) for seed in seeds]
+    outcomes = [RUNS[name].chaos(seed, 3) for seed in seeds]
     assert not any(outcome.failure for outcome in outcomes)
     return {found for outcome in outcomes for found in outcome.covered if "invariant" in found}
 
@@ -46,7 +51,7 @@ def test_a_node_that_forgets_its_write_is_noticed():
     with edited(
         Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")
     ):
-        outcome = IMPLEMENTATIONS["raft"].chaos(0, 3)
+        outcome = RUNS["raft"].chaos(0, 3)
     assert any(
         found.startswith(FAILED + "Up to the spec's `unchanged`") for found in outcome.covered
     )
