@@ -227,7 +227,9 @@ MULTI_PAXOS = (
         keeping("_voted_in"),
     ),
     Replacement(
-        "a restarted acceptor forgets in which ballot it voted", "node._restored", lambda *_: None
+        "a restarted acceptor forgets in which ballot it voted",
+        "node.last_voted_in",
+        lambda *_: None,
     ),
     Replacement(
         "a leader fills slots that have votes with no-ops",

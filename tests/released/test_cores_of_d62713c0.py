@@ -46,10 +46,13 @@ class Mixed:
         for _ in range(ticks):
             for host in self.hosts.values():
                 host.tick()
-            while busy := [host for host in self.hosts.values() if host.has_work()]:
-                for m in [m for host in busy for m in host.begin_write() + host.finish_write()]:
-                    if not {m.sender, m.receiver} & self.away:
-                        self.hosts[m.receiver].receive(translated(m, self.modules[m.receiver]))
+            self.settle()
+
+    def settle(self):
+        while busy := [host for host in self.hosts.values() if host.has_work()]:
+            for m in [m for host in busy for m in host.begin_write() + host.finish_write()]:
+                if not {m.sender, m.receiver} & self.away:
+                    self.hosts[m.receiver].receive(translated(m, self.modules[m.receiver]))
 
     def leader(self):
         (found,) = {host.node.leader for n, host in self.hosts.items() if n not in self.away}
@@ -92,3 +95,13 @@ def test_a_removed_node_learns_of_it_from_any_upgraded_member(old, upgraded, lea
     assert c.hosts[4].node.is_member is not learns
     assert (leader.leader, leader.current_term) == (leader.id, term)
     assert not c.hosts[4]._reads, "the question is no read of its caller"
+
+
+@pytest.mark.parametrize("upgraded", [(), (1, 2, 3, 4)], ids=str)
+def test_ticking_one_node_of_multi_paxos_alone_elects_it(old, upgraded):
+    c = Mixed("multi-paxos", old, upgraded)
+    for n in (1, 2, 3, 4, 1):
+        while c.hosts[n].node.role.value != "candidate":
+            c.hosts[n].tick()
+        c.settle()
+        assert c.leader() == n
