@@ -22,7 +22,8 @@ from model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, 
 from model_check.symbolic.code.texts import LOGGING, get_logger, is_plain, text_of
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
-from model_check.symbolic.values.choices import resolve, truth, type_of
+from model_check.symbolic.values.choices import as_int, resolve, truth, type_of
+from model_check.symbolic.values.containers import iterated
 from model_check.symbolic.values.lists import (
     Deque,
     Items,
@@ -107,7 +108,7 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
         if isinstance(content, Items):
             return _extreme_of_any(content, plain is max, **options)
         if content and "key" not in options and all(type(v) in (int, Int) for v in content):
-            return functools.reduce(pick, content)
+            return functools.reduce(pick, map(as_int, content))
         return plain(content, **options)
 
     return model
@@ -139,26 +140,27 @@ def _first_items(items: Items[int], count: int) -> int:
     return sum(ite(i < items.size, items.read(i), 0) for i in range(count))
 
 
-def _sum(values: Any, start: Any = 0) -> Any:
+def _sum(values: Any, start: int = 0) -> int:
     values = resolve(values)
     if isinstance(values, Table) or (type(values) is Stream and not values.is_open()):
         cases = values.cases()
         if all(type(item) in _NUMBERS for _, item in cases):
-            return sum((ite(present, item + 0, 0) for present, item in cases), start)
+            return sum((ite(present, as_int(item), 0) for present, item in cases), start)
         raise Undecided("only a sum of numbers has a model")
     content = content_of(values)
     if isinstance(content, list):
-        return sum(content, start)
-    _demand_numbers(content)
-    is_natural = not now.run.may_be(content.read(INDEX) < 0)
+        return sum(cast("list[int]", content), start)  # other items raise Python's error
+    items = _numbers_in(content)
+    is_natural = not now.run.may_be(items.read(INDEX) < 0)
     total = number("sum") if is_natural else now.run.new("sum", int)
-    now.run.wish(lambda _: [content.size <= _FEW, total == _first_items(content, _FEW)])
+    now.run.wish(lambda _: [items.size <= _FEW, total == _first_items(items, _FEW)])
     return start + total
 
 
-def _demand_numbers(items: Items[Any]) -> None:
+def _numbers_in(items: Items[object]) -> Items[int]:
     if type(items.read(INDEX)) not in _NUMBERS:
         raise Undecided("only a sum of numbers has a model")
+    return cast("Items[int]", items)
 
 
 def _accumulate(values: Any) -> Any:
@@ -166,8 +168,8 @@ def _accumulate(values: Any) -> Any:
     if not stream.is_open():
         return Stream(itertools.accumulate(stream))
 
-    def running_sums(items: Items[Any]) -> Items[Any]:
-        _demand_numbers(items)
+    def running_sums(columns: list[Items[object]]) -> Items[int]:
+        items = _numbers_in(columns[0])
         sums = now.run.function("running sum", int, "running sum")
         _exact_if_short(items, lambda i: sums(i) == _first_items(items, i + 1))
         return Items(items.size, sums)
@@ -218,7 +220,7 @@ def _zip(*sources: Any, strict: bool = False) -> Stream:
     if not all(stream.is_open() for stream in streams):
         raise Undecided("to zip a list of any length with a plain one has no model")
 
-    def rows(*columns: Items[Any]) -> Items[Any]:
+    def rows(columns: list[Items[object]]) -> Items[object]:
         if strict and not all_of(*[column.size == columns[0].size for column in columns]):
             raise Undecided("a strict zip of lists with different lengths has no model")
         size = functools.reduce(least, [column.size for column in columns])
@@ -234,7 +236,8 @@ def _enumerate(values: Any, start: Any = 0) -> Stream:
     if not stream.is_open():
         return Stream((start + position, item) for position, item in enumerate(stream))
 
-    def numbered(items: Items[Any]) -> Items[Any]:
+    def numbered(columns: list[Items[object]]) -> Items[object]:
+        (items,) = columns
         return Items(items.size, lambda i: (start + i, items.read(i)))
 
     return Stream(Derived(numbered, stream))
@@ -251,7 +254,8 @@ def _reversed(given: Any) -> Stream:
             raise Undecided("a list changes while `reversed` reads it")
         return value
 
-    def backwards(items: Items[Any]) -> Items[Any]:
+    def backwards(columns: list[Items[object]]) -> Items[object]:
+        (items,) = columns
         unchanged(items)
         return Items(items.size, lambda i: items.read(items.size - 1 - i))
 
@@ -406,7 +410,7 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (zip, _zip),
     (enumerate, _enumerate),
     (reversed, _reversed),
-    (tuple, lambda values=(): tuple(item for item in to_iterate(values))),
+    (tuple, lambda values=(): tuple(item for item in iterated(to_iterate(values)))),
     (list, lambda values=(): List(content_of(to_iterate(values)))),
     (deque, lambda values=(): Deque(content_of(values))),
     (set, lambda values=(): Set(members_of(values))),
@@ -461,7 +465,9 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
 
     def map_(function: Any, first: Iterable[Any], *more: Iterable[Any]) -> Stream:
         model = callee(function)
-        return Stream(_zip(first, *more), lambda xs: model(*xs)) if more else Stream(first, model)
+        if not more:
+            return Stream(first, model)
+        return Stream(_zip(first, *more), lambda row: model(*iterated(row)))
 
     found: list[tuple[object, Callable[..., Any]]] = [
         *_PLAIN_MODELS,

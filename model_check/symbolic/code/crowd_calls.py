@@ -9,7 +9,13 @@ from functools import partial
 from typing import Any
 
 from model_check.symbolic.code.merging import merged
-from model_check.symbolic.values.choices import one_of, resolve, truth, type_of
+from model_check.symbolic.values.choices import (
+    as_int,
+    one_of,
+    resolve,
+    truth,
+    type_of,
+)
 from model_check.symbolic.values.crowds import (
     Crowd,
     CrowdDict,
@@ -40,7 +46,7 @@ def rows_of(values: Crowd | Stream) -> Rows:
 
 def _sum(rows: Rows, start: int = 0) -> int:
     for present, item in rows.cases():
-        counts = type_of(item) in (bool, int) and all_of(item >= 0, item <= 1)
+        counts = type_of(item) in (bool, int) and all_of(as_int(item) >= 0, as_int(item) <= 1)
         demand(implies(present, counts), "a sum of other values than 0 and 1")
     return start + rows.each(None, truth).count()
 
@@ -51,11 +57,17 @@ def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> Crowd
     return found
 
 
-def _dict(rows: Rows) -> CrowdDict:
-    if rows.extra or not all(type(item) is tuple and len(item) == 2 for _, item in rows.cases()):
+def _pair(item: object) -> tuple[object, object]:
+    if type(item) is not tuple or len(item) != 2:
         refuse("this dict")
-    rows.by_node(lambda _, pair: pair[0]).of_ids()
-    return CrowdDict(rows.by_node(lambda _, pair: pair[1]))
+    return item
+
+
+def _dict(rows: Rows) -> CrowdDict:
+    if rows.extra:
+        refuse("this dict")
+    rows.by_node(lambda _, item: _pair(item)[0]).of_ids()
+    return CrowdDict(rows.by_node(lambda _, item: _pair(item)[1]))
 
 
 def from_keys(rows: Rows, value: object) -> CrowdDict:
@@ -78,7 +90,8 @@ def _extreme(is_max: bool, rows: Rows, *, key: Any = None, **default: object) ->
     now.run.settle()
     now.run.approximate()
     place = resolve(one_of(_HOLDER, 0, 1))
-    (present, best), beats = ranks.watched[place], operator.gt if is_max else operator.lt
+    present, best = ranks.watched[place]
+    beats: Callable[..., object] = operator.gt if is_max else operator.lt
     now.run.assume(present)
     for there, rank in ranks.cases():
         now.run.assume(implies(there, not_(merged(partial(beats, rank, best)))))
@@ -141,7 +154,8 @@ def collected(into: object, source: Crowd, make: Callable[[Any], Any], is_dict: 
     if not isinstance(before, Dict):
         return CrowdList(rows) + before
     found = _dict(rows)
-    for present, (key, value) in before.items().cases():
+    for present, item in before.items().cases():
+        key, value = _pair(item)
         if present:
             demand(not_(found.has(key)), "a loop that replaces a value")
             found[key] = value

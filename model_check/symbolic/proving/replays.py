@@ -157,7 +157,8 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
     if isinstance(value, set | frozenset):
         return {repr(form(key)) for key in value}
     if isinstance(value, tables.SetLike | CrowdFrozenSet):
-        return {repr(form(key)) for when, key in tables.elements_of(value) if evaluate(when)}
+        members = tables.elements_of(cast("set[object]", value))
+        return {repr(form(key)) for when, key in members if evaluate(when)}
     if value is None or isinstance(value, int | float | str | bytes | enum.Enum | type):
         return value
     if isinstance(value, FunctionType | MethodType | Trusted | logging.Logger):

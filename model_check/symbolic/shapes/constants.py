@@ -12,6 +12,9 @@ from model_check.symbolic.code.attributes import Trusted
 from model_check.symbolic.paths.scripts import Script
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
+from model_check.symbolic.values.containers import (
+    Mutable,
+)
 from model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Signal
@@ -54,7 +57,7 @@ def _without_fork(make: Callable[[], object]) -> object:
 def _frozen(thing: T) -> T:
     for part in held_by(thing):
         now.run.writes.forget(part)
-        if isinstance(part, lists.Mutable):
+        if isinstance(part, Mutable):
             part.is_constant, part.born = True, -1
     return thing
 
@@ -120,7 +123,7 @@ def alike(a: Any, b: Any) -> bool:
 def _alike_for_each_node(a: Crowd, b: Crowd) -> bool:
     if a.rows.cluster.role != b.rows.cluster.role or len(a.rows.extra) != len(b.rows.extra):
         return False
-    if isinstance(a, CrowdList) and a.falls is not b.falls:
+    if isinstance(a, CrowdList) and isinstance(b, CrowdList) and a.falls is not b.falls:
         return False
     rows = zip(a.rows.watched + a.rows.extra, b.rows.watched + b.rows.extra, strict=True)
     return all_of(*[all_of(c == d, implies(c, alike(x, y))) for (c, x), (d, y) in rows])

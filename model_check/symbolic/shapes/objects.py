@@ -20,7 +20,9 @@ from model_check.symbolic.shapes.kinds import (
     UnknownField,
     compare_names,
 )
-from model_check.symbolic.values.lists import Mutable
+from model_check.symbolic.values.containers import (
+    Mutable,
+)
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.terms import Opaque, Term, not_

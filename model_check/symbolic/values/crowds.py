@@ -9,15 +9,21 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from itertools import chain
-from typing import Any, ClassVar, NoReturn, Self, TypeVar, cast
+from typing import ClassVar, NoReturn, Self, TypeVar, cast
 
 from model_check.symbolic.values.choices import (
     Case,
+    as_int,
+    is_int,
     resolve,
     type_of,
 )
 from model_check.symbolic.values.clusters import Cluster
-from model_check.symbolic.values.lists import List, OfAllNodes, length
+from model_check.symbolic.values.containers import (
+    OfAllNodes,
+    iterated,
+)
+from model_check.symbolic.values.lists import List, length
 from model_check.symbolic.values.rows import (
     Rows,
     as_set,
@@ -52,9 +58,13 @@ class Crowd(OfAllNodes):
         """It differs after each change."""
         return self.rows
 
-    def watched_items(self) -> list[Case[Any]]:
+    def watched_items(self) -> list[Case[object]]:
         """For a claim about each item."""
         return self.yielded().cases()
+
+    def unseen_items(self) -> int:
+        """The number of all other items."""
+        return self.rows.unseen
 
     def size(self) -> int:
         """The number of all items."""
@@ -98,10 +108,10 @@ class CrowdTuple(Crowd):
     __slots__ = ()
     stands_for: ClassVar[type] = tuple
 
-    def __add__(self, other: Any) -> Self:
+    def __add__(self, other: object) -> Self:
         if type_of(other) is not self.stands_for:
             refuse("this `+`")
-        extra = (*self.rows.extra, *[(True, item) for item in resolve(other)])
+        extra = (*self.rows.extra, *[(True, item) for item in iterated(resolve(other))])
         return type(self)(replace(self.rows, extra=extra))
 
     __radd__ = __add__
@@ -119,7 +129,7 @@ class CrowdList(CrowdTuple):
         self.falls: bool | None = None
         """None unless it is sorted."""
 
-    def __iadd__(self, other: Any) -> Self:
+    def __iadd__(self, other: object) -> Self:
         self._become((self + other).rows)
         self.falls = None
         return self
@@ -134,9 +144,9 @@ class CrowdList(CrowdTuple):
         self.changes()
         self.falls = reverse
 
-    def __getitem__(self, index: Any) -> int:
+    def __getitem__(self, index: object) -> int:
         """The value that so many items reach, and fewer exceed."""
-        if self.falls is None or type_of(index) is not int:
+        if self.falls is None or not is_int(index):
             refuse("a position in a list of nodes")
         go_through_all_nodes()
         size = self.rows.size()
@@ -145,8 +155,8 @@ class CrowdList(CrowdTuple):
             raise IndexError("list index out of range")
         above = index if self.falls else size - 1 - index
         found = now.run.new("sorted item", int)
-        reach = self.rows.each(None, lambda item: item >= found).count()
-        exceed = sum(all_of(present, item > found) for present, item in self.rows.cases())
+        reach = self.rows.each(None, lambda item: as_int(item) >= found).count()
+        exceed = sum(all_of(present, as_int(item) > found) for present, item in self.rows.cases())
         now.run.define(all_of(exceed <= above, above < reach))
         return found
 
@@ -257,7 +267,7 @@ class CrowdDict(Crowd):
             refuse("a value of this dict")
         return self.rows
 
-    def watched_entries(self) -> list[tuple[Any, Case[Any]]]:
+    def watched_entries(self) -> list[tuple[int, Case[object]]]:
         """For a claim about each entry."""
         entries = zip(self.rows.cluster, self.with_values().watched, strict=True)
         return [(node, case) for node, case in entries if case[0] is not False]
@@ -266,7 +276,7 @@ class CrowdDict(Crowd):
         places = [i for i, node in enumerate(self.rows.cluster) if key is node]
         return next(chain(places, (i for i, n in enumerate(self.rows.cluster) if key == n)), None)
 
-    def get(self, key: Any, default: object = None) -> Any:
+    def get(self, key: object, default: object = None) -> object:
         if not self.has(key):
             return default
         place = self._place(key)
@@ -274,9 +284,9 @@ class CrowdDict(Crowd):
             return self.with_values().watched[place][1]
         if self.of_unseen is None:
             refuse("to look up a node that the call does not name")
-        return self.of_unseen(resolve(key))
+        return self.of_unseen(as_int(key))
 
-    def __getitem__(self, key: object) -> Any:
+    def __getitem__(self, key: object) -> object:
         found = self.get(key, _MISSING)
         if found is _MISSING:
             raise KeyError(key)
@@ -333,7 +343,7 @@ def watched_in(values: Iterable[T]) -> list[T]:
     found: object = values
     if not isinstance(found, Crowd):
         return list(values)
-    return [item for present, item in found.watched_items() if present]
+    return [cast("T", item) for present, item in found.watched_items() if present]
 
 
 def size_of(values: Collection[object]) -> int:
@@ -344,4 +354,6 @@ def size_of(values: Collection[object]) -> int:
 
 def all_members(ids: tuple[int, ...]) -> tuple[int, ...]:
     """The ids as the code gets them."""
-    return cast("Any", CrowdTuple(Rows.of_members(ids))) if isinstance(ids, Cluster) else ids
+    if not isinstance(ids, Cluster):
+        return ids
+    return cast("tuple[int, ...]", CrowdTuple(Rows.of_members(ids)))

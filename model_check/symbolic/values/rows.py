@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import Any, NoReturn
+from typing import NoReturn
 
 from model_check.symbolic.values.choices import (
     Case,
     cases_of,
     choice,
+    is_int,
     joined,
     resolve,
     same,
@@ -46,11 +47,11 @@ class Rows:
     """The content of a container at one time."""
 
     cluster: Cluster
-    watched: tuple[Case[Any], ...]
+    watched: tuple[Case[object], ...]
     """The item of each watched node."""
     unseen: int
     """How many of the other nodes have an item."""
-    extra: tuple[Case[Any], ...] = ()
+    extra: tuple[Case[object], ...] = ()
     """Items that belong to no node."""
 
     @classmethod
@@ -63,7 +64,7 @@ class Rows:
         """Whether each unseen node is known to have an item."""
         return self.unseen is self.cluster.unseen
 
-    def cases(self) -> list[Case[Any]]:
+    def cases(self) -> list[Case[object]]:
         """The items that a path has."""
         return [case for case in (*self.watched, *self.extra) if case[0] is not False]
 
@@ -88,7 +89,9 @@ class Rows:
         return found
 
     def each(
-        self, make: Callable[[Any], Any] | None, keep: Callable[[Any], Any] | None = None
+        self,
+        make: Callable[[object], object] | None,
+        keep: Callable[[object], object] | None = None,
     ) -> Rows:
         """A comprehension. For no node may its functions have an effect, or raise an error."""
         go_through_all_nodes()
@@ -102,7 +105,7 @@ class Rows:
         extra = tuple(_through(made, *case) for case in self.extra)
         return Rows(self.cluster, watched, self.some_unseen() if keep else self.unseen, extra)
 
-    def by_node(self, make: Callable[[int, Any], object]) -> Rows:
+    def by_node(self, make: Callable[[int, object], object]) -> Rows:
         """Other items for the same nodes, by a function of the proof."""
         pairs = zip(self.cluster, self.watched, strict=True)
         made = [(c, None if c is False else make(n, item)) for n, (c, item) in pairs]
@@ -117,10 +120,10 @@ class Rows:
 
     def has_id(self, given: object) -> bool:
         """For rows whose items are ids."""
-        node: Any = resolve(given)
+        node = resolve(given)
         if node is None:
             return False
-        if type_of(node) is not int:
+        if not is_int(node):
             refuse(f"to look for a {type_of(node).__name__} among ids")
         hidden = self.cluster.hides(node)
         if not self.is_whole:
@@ -128,12 +131,12 @@ class Rows:
         return any_of(hidden, *[all_of(c, _equal(node, n)) for c, n in self.cases()])
 
 
-def _equal(a: int, b: int) -> bool:
+def _equal(a: object, b: object) -> bool:
     found = same(a, b)
     return not now.path.knows(not_(found)) and found
 
 
-def _through(made: Callable[[object], list[object]], present: bool, item: object) -> Case[Any]:
+def _through(made: Callable[[object], list[object]], present: bool, item: object) -> Case[object]:
     outcomes = now.path.outcomes(lambda: made(item) if present else [])
     if outcomes is None:
         refuse("a comprehension with an effect")

@@ -2,20 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Self
+from collections.abc import Callable, Iterator
+from typing import Self, TypeVar, cast
 
-from model_check.symbolic.values.choices import Case, joined, truth
+from model_check.symbolic.values.choices import Case, as_int, joined, truth
+from model_check.symbolic.values.containers import (
+    iterated,
+)
 from model_check.symbolic.values.crowds import Crowd
-from model_check.symbolic.values.lists import Deque, Items, List, Mutable, Range, is_open, items_of
+from model_check.symbolic.values.lists import (
+    Content,
+    Deque,
+    Function,
+    Items,
+    Lazy,
+    List,
+    Range,
+    is_open,
+    items_in,
+    items_of,
+)
 from model_check.symbolic.values.rows import Rows
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.tables import Table, cases_in, to_iterate
 from model_check.symbolic.values.terms import INDEX, Int, Opaque, Symbolic, all_of
 
-Function = Callable[[Any], Any]
-_BROKEN: Any = Opaque()
+T = TypeVar("T")
+_BROKEN = cast("Iterator[object]", Opaque())
 
 
 class Derived(Symbolic):
@@ -24,16 +38,18 @@ class Derived(Symbolic):
     __slots__ = ("bases", "combine")
     stands_for = Iterator
 
-    def __init__(self, combine: Callable[..., Items[Any]], *bases: Stream) -> None:
+    def __init__(
+        self, combine: Callable[[list[Items[object]]], Items[object]], *bases: Stream
+    ) -> None:
         self.combine = combine
         self.bases = bases
 
-    def items(self) -> Items[Any]:
+    def items(self) -> Items[object]:
         """This uses the streams up."""
-        return self.combine(*map(items_of, self.bases))
+        return self.combine([items_of(base) for base in self.bases])
 
 
-class Stream(Mutable):
+class Stream(Lazy):
     """`make(item) for item in source if keep(item)`. Every iterator of the code has this form."""
 
     __slots__ = ("_iterator", "_version", "keep", "make", "source")
@@ -41,20 +57,20 @@ class Stream(Mutable):
 
     def __init__(
         self,
-        source: Iterable[Any] | Derived,
+        source: object,
         make: Function | None = None,
         keep: Function | None = None,
     ) -> None:
         super().__init__()
-        self.source: Any = to_iterate(source)
+        self.source: object = to_iterate(source)
         if type(self.source) is Stream and self.source.is_open():
-            self.source = Derived(lambda items: items, self.source)
+            self.source = Derived(lambda columns: columns[0], self.source)
         self.make = make
         self.keep = keep
-        self._iterator: Iterator[Any] | None = None
+        self._iterator: Iterator[object] | None = None
         self._version = self._present_version()
         if not isinstance(self.source, Table | Crowd | List | Range | Derived | list | tuple):
-            self._iterator = iter(self.source)  # as in Python, this runs or raises at once
+            self._iterator = iterated(self.source)  # as in Python, this runs or raises at once
 
     def _present_version(self) -> object:
         source = self.source
@@ -91,11 +107,11 @@ class Stream(Mutable):
     def __bool__(self) -> bool:
         return True
 
-    def __next__(self) -> Any:
+    def __next__(self) -> object:
         self.changes()
         if self._iterator is None:
             self._begin()
-            self._iterator = iter(self.source)
+            self._iterator = iterated(self.source)
         # After an error, `map` goes on and a generator does not. So the rest has no model.
         iterator, self._iterator = self._iterator, _BROKEN
         try:
@@ -109,20 +125,20 @@ class Stream(Mutable):
             raise StopIteration
         return found[0]
 
-    def _next_of(self, iterator: Iterator[Any]) -> list[Any]:
+    def _next_of(self, iterator: Iterator[object]) -> list[object]:
         for item in iterator:
             if self.keep is None or self.keep(item):
                 return [item if self.make is None else self.make(item)]
         return []
 
-    def _open_source(self) -> Items[Any]:
+    def _open_source(self) -> Items[object]:
         self._begin()
         self.changes()
         source = self.source
         self.source = Opaque()  # what is left of it after a search has no model
-        return source.items() if type(source) is Derived else items_of(source)
+        return source.items() if type(source) is Derived else items_in(source)
 
-    def take(self) -> list[Any] | Items[Any]:
+    def take(self) -> Content:
         """All items."""
         if not self.is_open():
             return [item for item in self]  # noqa: C416  # `list` would ask for a length
@@ -133,11 +149,11 @@ class Stream(Mutable):
             return source
         return Items(source.size, now.path.tabulate(source.size, lambda i: make(source.read(i))))
 
-    def find(self, test: Function) -> list[Any]:
+    def find(self, test: Function) -> list[object]:
         """The first item that passes a test, or no item. The stream is open."""
         source = self._open_source()
 
-        def passing(index: int) -> list[Any]:
+        def passing(index: int) -> list[object]:
             item = source.read(index)
             if self.keep is not None and not self.keep(item):
                 return []
@@ -147,12 +163,12 @@ class Stream(Mutable):
         index = now.run.first(0, source.size - 1, passing)
         if index is None:
             return []
-        found: list[Any] = next(Stream([index], passing))
+        found = cast("list[object]", next(Stream([index], lambda _: passing(index))))
         if not found:
             raise Undecided("a search through a list of any length goes on after its match")
         return found
 
-    def cases(self) -> list[Case[Any]]:
+    def cases(self) -> list[Case[object]]:
         """All items, each with its condition. Over a set or a dict, this need not fork."""
         found = self._merged() if self._iterator is None and not self.is_open() else None
         if found is None:
@@ -165,7 +181,8 @@ class Stream(Mutable):
         """All items, if the source is a crowd."""
         self._begin()
         self.changes()
-        crowd: Crowd = self.source
+        crowd = self.source
+        assert isinstance(crowd, Crowd), "the caller has asked for that"
         self.source = Opaque()
         return crowd.yielded().each(self.make, self.keep)
 
@@ -175,15 +192,15 @@ class Stream(Mutable):
         found = self._merged() if is_new else None
         if found is None or any(type(item) not in (int, Int) for _, item in found):
             return None
-        return [item for present, item in self.cases() if present]
+        return [as_int(item) for present, item in self.cases() if present]
 
-    def _merged(self) -> list[Case[Any]] | None:
+    def _merged(self) -> list[Case[object]] | None:
         self._begin()
         source = self.source
         if isinstance(source, Table):
             cases = source.cases()
         elif type(source) in (List, list, tuple):
-            cases = [(True, item) for item in source]
+            cases = [(True, item) for item in iterated(source)]
         else:
             return None
         found = []
@@ -196,17 +213,18 @@ class Stream(Mutable):
         return found
 
 
-def yielded_by(iterator: Iterator[Any]) -> Items[Any]:
+def yielded_by(values: Iterator[T]) -> Items[T]:
     """The items of an iterator, for a claim. Each is made only when it is read."""
+    iterator: object = values
     if type(iterator) is not Stream or not iterator.is_open() or iterator.keep or not iterator.make:
-        return items_of(iterator)
+        return items_of(values)
     source, make = iterator._open_source(), iterator.make
     if now.path.outcomes(lambda: make(source.read(INDEX))) is None:
         raise Undecided("an iterator over a list of any length has an effect")
-    return Items(source.size, lambda i: make(source.read(i)))
+    return Items(source.size, lambda i: cast("T", make(source.read(i))))
 
 
-def _without_fork(function: Function, item: object, as_test: bool) -> Any:
+def _without_fork(function: Function, item: object, as_test: bool) -> object:
     """Opaque if the function has an effect or may raise."""
     outcomes = now.path.outcomes(lambda: truth(function(item)) if as_test else function(item))
     if outcomes is None or outcomes.raises is not False:

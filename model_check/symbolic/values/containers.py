@@ -1,0 +1,107 @@
+"""What all containers share. An item is an `object`, so a model must test its class before use."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
+from typing import ClassVar, NoReturn, TypeVar, cast
+
+from model_check.symbolic.values.choices import Case, type_of
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import Symbolic
+
+T = TypeVar("T")
+
+
+class Mutable(Symbolic):
+    """A model whose content may change."""
+
+    __slots__ = ("born", "has_changed", "is_constant")
+    parts: ClassVar[tuple[str, ...]] = ()
+    """The fields that a change replaces. Without any, a change cannot be undone."""
+
+    def __init__(self) -> None:
+        self.born: int = now.path.writes.clock
+        self.has_changed = False
+        self.is_constant = False
+
+    def changes(self) -> None:
+        """Call this before each change."""
+        writes = now.path.writes
+        if self.is_constant:
+            raise writes.constant(self.stands_for)
+        if self.born < writes.fence:
+            writes.past_fence(self, "")
+        if writes.journal and self.born < writes.journal.began:
+            writes.journal.note_content(self, self.parts)
+        self.has_changed = True
+
+    def _lacks(self, use: str) -> NoReturn:
+        raise Undecided(f"{use} of a symbolic {self.stands_for.__name__} has no model")
+
+    def size(self) -> int:
+        """The number of items."""
+        self._lacks("`len`")
+
+    def numbers(self) -> list[int] | None:
+        """The items in some order, if they are integers and Python's order is unknown."""
+        return None
+
+
+class OfAllNodes(Mutable):
+    """The base of the containers in `crowds.py`. Other containers leave operations to these."""
+
+    __slots__ = ()
+
+    def has(self, item: object) -> bool:
+        """`item in self`, without a fork."""
+        self._lacks("`in`")
+
+    def watched_items(self) -> list[Case[object]]:
+        """For a claim about each item."""
+        self._lacks("an item")
+
+    def watched_entries(self) -> list[tuple[int, Case[object]]]:
+        """For a claim about each entry of a dict."""
+        self._lacks("an entry")
+
+    def unseen_items(self) -> int:
+        """The number of all other items."""
+        self._lacks("`len`")
+
+
+def iterated(values: object) -> Iterator[object]:
+    """`iter(values)`. A value that has no items raises Python's own error."""
+    return iter(cast("Iterable[object]", values))
+
+
+def of_another_class(other: object) -> bool:
+    """`container == other`, where the classes differ. Any but these could answer for itself."""
+    kind = type_of(other)
+    if isinstance(other, OfAllNodes):
+        raise Undecided("this `==` has no model for any number of nodes")
+    if other is None or kind in (int, bool, bytes, str, tuple, list, deque, set, frozenset, dict):
+        return False
+    raise Undecided(f"`==` between a container and a {kind.__name__} has no model")
+
+
+def taken_for(container: Mutable, take: Callable[[], T], source: object) -> T:
+    """The items that a container is about to get from a source, which may run code.
+
+    Python adds them one by one, and the models all at once. So that code must not use the
+    container, and must not raise.
+    """
+    is_container = type(source) in (list, tuple) or (isinstance(source, Mutable) and source.parts)
+    if source is None or is_container:
+        return take()
+    parts = {name: getattr(container, name) for name in container.parts}
+    for name in parts:
+        delattr(container, name)  # each use of it is then refused
+    try:
+        return take()
+    except Exception as error:
+        raise Undecided("an error while a container is filled has no model") from error
+    finally:
+        for name, part in parts.items():
+            setattr(container, name, part)
