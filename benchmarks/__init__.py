@@ -17,7 +17,7 @@ Modules:
 - `cores.py`, `compiled.py`, `histories.py`, `pysyncobj_peer.py`: the measurements for
   `implementation.py`.
 - `runtime.py`, `replicas.py`: `Replica` in three processes. `waiters.py`: what its waiters cost.
-- `serve/`: `ionian serve` beside etcd; its section is in docs/serve.md.
+- `serve/`: `ionian serve` beside etcd.
 - `throughput.py`: simulation, refinement and traces.
 - `traces.py`: `trace validate` at a large index, and beside an earlier release.
 - `proofs.py`, `guidance.py`, `latency.py`: proofs, guided runs, and the output in

@@ -1,4 +1,4 @@
-"""`python -m conformance.proof_page` writes the scopes of the proofs into `proofs/code.md`."""
+"""`python -m conformance.proof_page` writes the scopes of the proofs into `docs/evidence.md`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from conformance.paxos.proof.scope import SCOPE as PAXOS
 from conformance.raft.proof.scope import SCOPE as RAFT
 from model_check.symbolic.proving.scope import Limit
 
-PAGE = Path(__file__).parents[1] / "proofs" / "code.md"
+PAGE = Path(__file__).parents[1] / "docs" / "evidence.md"
 
 
 def renewed(page: str) -> str:

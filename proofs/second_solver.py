@@ -1,7 +1,7 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
-`python -m proofs.second_solver` writes the table `proofs/second-solver.md`. With `--deployed`, it
-writes `proofs/deployed/second-solver.md`, for AnyRaft, whose queries include those of DeployedRaft.
+`python -m proofs.second_solver` renews the table in `proofs/trusted-base.md`. With `--deployed`, it
+asks about AnyRaft, whose queries include those of DeployedRaft.
 cvc5 is an optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's
 ledger.
 """
@@ -9,19 +9,24 @@ ledger.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from importlib.metadata import version
 from itertools import product
 from pathlib import Path
 
 import click
 import z3
 
+from model_check.behaviour.files import write_file
 from model_check.prove.obligations import UNTOUCHED, Obligation, Query
 from model_check.prove.prover import Limits, Prover, Support
 from proofs import shipped_proof
-from proofs.study import PROOFS, supports
+from proofs.study import supports
 from spec.language import IonianError, Protocol
+
+PAGE = Path(__file__).with_name("trusted-base.md")
 
 SECONDS = 30.0
 """How long each strategy may think about one query."""
@@ -106,50 +111,26 @@ def decide(prover: Prover, query: Query, support: Support, seconds: float) -> tu
     return answer, " ".join(options) or "default"
 
 
-def table(found: dict[str, list[Opinion]], options: str = "") -> str:
-    """The opinions as a page."""
-    import cvc5  # noqa: PLC0415  # an optional extra
-
-    lines = [
-        "# A second solver confirms the proofs",
-        "",
-        f"`python -m proofs.second_solver{options}` gives each query to cvc5 {cvc5.__version__}, "
-        "with the ledger's lemmas, "
-        f"for {SECONDS:g} s in each of {len(STRATEGIES)} strategies and two orders.",
-        "Where it does not decide, the proof rests on Z3 alone.",
-        "",
-        "| proof | queries | confirmed | contradicted | not decided |",
-        "|---|---|---|---|---|",
-    ]
-    for name, all_ in found.items():
-        count = {a: sum(o.answer == a for o in all_) for a in ("unsat", "sat", "unknown")}
-        lines.append(
-            f"| {name} | {len(all_)} | {count['unsat']} | {count['sat']} | {count['unknown']} |"
-        )
-    open_ = [(name, o) for name, all_ in found.items() for o in all_ if o.answer != "unsat"]
-    if open_:
-        lines += ["", "| proof | action | lemma | path | answer |", "|---|---|---|---|---|"]
-        lines += [
-            f"| {n} | {o.obligation.action} | {o.obligation.lemma} | {o.path} | {o.answer} |"
-            for n, o in open_
-        ]
-    return "\n".join([*lines, ""])
+def write_row(proof: str, answers: Iterable[str]) -> None:
+    """Put the counts of cvc5's answers into that proof's row of the page."""
+    found = Counter(answers)
+    counts = f"{found.total()} | {found['unsat']} | {found['sat']} | {found['unknown']}"
+    before, after = PAGE.read_text(encoding="utf-8").split(f"\n| {proof} |")
+    _, _, rest = after.partition("\n")
+    write_file(PAGE, f"{before}\n| {proof} | {counts} | {version('cvc5')} |\n{rest}")
 
 
 @click.command()
 @click.option("--deployed", is_flag=True, help="Ask about the proof of AnyRaft and DeployedRaft.")
 def main(deployed: bool) -> None:
     """Ask about the proofs of Voting, Paxos, Multi-Paxos and Raft, and write the table."""
-    if deployed:
-        proof = shipped_proof("any-raft")
-        page = table({proof.ir.name: list(opinions(proof))}, " --deployed")
-        (Path(__file__).parent / "deployed" / "second-solver.md").write_text(page, encoding="utf-8")
-        return
-    found = {
-        protocol.ir.name: list(opinions(protocol))
-        for protocol in (*PROOFS.values(), shipped_proof("multi-paxos"))
-    }
-    Path(__file__).with_name("second-solver.md").write_text(table(found), encoding="utf-8")
+    for name in ("any-raft",) if deployed else ("voting", "paxos", "multi-paxos", "raft"):
+        found = list(opinions(shipped_proof(name)))
+        write_row(name, (opinion.answer for opinion in found))
+        for opinion in found:
+            if opinion.answer != "unsat":
+                query = f"{opinion.obligation.action}, {opinion.obligation.lemma}"
+                click.echo(f"{name}: {query}, path {opinion.path}: {opinion.answer}")
 
 
 if __name__ == "__main__":

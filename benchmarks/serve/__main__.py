@@ -24,13 +24,12 @@ from benchmarks import page
 from benchmarks.serve.clusters import ETCD, IONIAN, NO_ETCD, Cluster, until
 from benchmarks.serve.load import NO_H2LOAD, Client, rate
 
-PAGE = page.ROOT / "docs" / "serve.md"
 _LOADS = {("writes", 1): 0.7, ("writes", 64): 1.0, ("reads", 1): 0.7, ("reads", 64): 1.3}
 """By kind and outstanding calls: the share of etcd's rate that Ionian aims at."""
 _PROGRAMS = (IONIAN, ETCD)
 _COLUMNS = ["", "Ionian", "etcd", "ratio"]
 _ELECTION_TIMEOUT = 1.0
-_SECTION = """## Speed
+_SECTION = """## Serving etcd's API
 
 `python -m benchmarks.serve`: three members on loopback, fsync on, values of 256 bytes, \
 linearizable reads. For the rates, h2load calls the leader with one key, and shares the cores. \
@@ -221,5 +220,5 @@ def measure(quick: bool) -> tuple[str, bool]:
 
 if __name__ == "__main__":
     if sys.argv[1:] == ["rates"]:
-        sys.exit(page.publish(PAGE, measure_rates, []))
-    sys.exit(page.publish(PAGE, measure))
+        sys.exit(page.publish(page.PERFORMANCE, measure_rates, []))
+    sys.exit(page.publish(page.PERFORMANCE, measure))

@@ -1,5 +1,5 @@
 """Checks a Raft that is not Ionian's own against `spec/any_raft.py`, in this process.
-docs/check-a-refactor.md is its page.
+docs/check-your-own-raft.md is its page.
 
 `node.py` says what a user writes, and `harness/` builds such a node around an asyncio Raft.
 `loading.py` finds the user's function. `host.py` turns the node into what the runs of all

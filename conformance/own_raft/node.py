@@ -1,7 +1,7 @@
 """What Ionian asks of a Raft that is not its own:
 a function that makes a node, three methods and five attributes.
 
-`docs/check-a-refactor.md` shows them at work, and describes the messages.
+`docs/check-your-own-raft.md` shows them at work, and describes the messages.
 """
 
 from __future__ import annotations

@@ -132,7 +132,7 @@ def refine_impl(
 
     NAME is raft, paxos or multi-paxos: the code in impl/ that is checked. For a Raft of your own in
     Python, name the function that makes a node: my_package.raft:make_node
-    (docs/check-a-refactor.md).
+    (docs/check-your-own-raft.md).
 
     In the runs, messages are lost, delayed and duplicated, and nodes crash, also in the middle of a
     disk write. After each event, the state of the nodes must follow from steps of the spec. At the

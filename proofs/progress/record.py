@@ -1,16 +1,13 @@
 """Writes the files of this folder anew: `python -m proofs.progress.record SPEC`.
 
 The two ledgers keep a small support for each query of a claim, and of a lemma that a claim needs.
-With `--cvc5`, the second solver answers these queries, and the result is `second-solver.md`.
+With `--cvc5`, the second solver answers these queries, for the table in `proofs/trusted-base.md`.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
-from importlib.metadata import version
-from pathlib import Path
 
 import click
 
@@ -27,7 +24,7 @@ from model_check.prove.proof import Selection, prove
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from proofs.ledger import worth_keeping
 from proofs.progress import SHIPPED, find_progress
-from proofs.second_solver import decide
+from proofs.second_solver import decide, write_row
 from spec.language import Protocol
 
 _SECONDS, _CVC5_SECONDS = 5.0, 1.0
@@ -95,28 +92,6 @@ def second_opinions(spec: type[Protocol]) -> Iterator[str]:
                 yield decide(prover, query, support, _CVC5_SECONDS)[0]
 
 
-def table_row(name: str) -> str:
-    """The line of a shipped proof in `second-solver.md`."""
-    found = Counter(second_opinions(find_progress(name)))
-    return f"| {name} | {found.total()} | {found['unsat']} | {found['sat']} | {found['unknown']} |"
-
-
-def _page() -> str:
-    lines = [
-        "# A second solver confirms the proofs of progress",
-        "",
-        f"`python -m proofs.progress.record --cvc5` gives cvc5 {version('cvc5')} each query of the "
-        "rule and of the lemmas",
-        f"that it needs, for {_CVC5_SECONDS:g} s in each strategy. "
-        "Where cvc5 does not decide, the proof rests on Z3 alone.",
-        "",
-        "| proof | queries | confirmed | contradicted | not decided |",
-        "|---|---|---|---|---|",
-        *map(table_row, SHIPPED),
-    ]
-    return "\n".join(lines) + "\n"
-
-
 @click.command()
 @click.argument("specs", nargs=-1)
 @click.option("--cvc5", "asks_cvc5", is_flag=True, help="Ask cvc5 about the shipped proofs.")
@@ -129,7 +104,8 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
         record_claims(claims)
         record_lemmas(claims.spec)
     if asks_cvc5:
-        write_file(Path(__file__).with_name("second-solver.md"), _page())
+        for name in SHIPPED:
+            write_row(f"progress of {name}", second_opinions(find_progress(name)))
 
 
 if __name__ == "__main__":

@@ -15,6 +15,6 @@ from tests.ionian.serve.clients import needs_etcd
 @pytest.mark.long
 def test_a_quick_run():
     section = call([sys.executable, "-m", "benchmarks.serve", "--quick"], limit=600).partition(
-        "## Speed"
+        "## Serving etcd's API"
     )[2]
     assert len(re.findall(r"\| [\d,.]+ \| [\d,.]+ \|", section)) == 9

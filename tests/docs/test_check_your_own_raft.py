@@ -1,6 +1,4 @@
-"""docs/check-a-refactor.md: its example conforms, and the mistake that it plants is found for the
-reason shown.
-"""
+"""docs/check-your-own-raft.md: its example conforms, and its mistake is found as shown."""
 
 from __future__ import annotations
 
@@ -11,10 +9,9 @@ import pytest
 
 from conformance.own_raft.node import ATTRIBUTES, METHODS
 from ionian.cli.main import run
-from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = section("check-a-refactor.md", "Check your own Raft")
+DOCUMENT = (ROOT / "docs" / "check-your-own-raft.md").read_text(encoding="utf-8")
 EXAMPLE = ROOT / "examples" / "small_raft.py"
 
 

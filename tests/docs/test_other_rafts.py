@@ -1,4 +1,4 @@
-"""docs/other-rafts.md and examples/other-rafts: each command prints what is shown, and each trace
+"""Other Rafts, and the review of a Raft: each command prints what is shown, and each trace
 is invalid for the reason given.
 """
 
@@ -21,10 +21,10 @@ from tests.docs.test_index import headings
 ROOT = Path(__file__).parents[2]
 REPORTS = ROOT / "examples" / "other-rafts"
 TRACES = ROOT / "tests" / "data"
-PAGE = (ROOT / "docs" / "other-rafts.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "check-your-own-raft.md").read_text(encoding="utf-8")
 INDEX = (REPORTS / "README.md").read_text(encoding="utf-8")
 REASONS = dict(re.findall(r"^\| `(\w+/[^`]*)`[^|]*\| ([^|]*) \|", INDEX, flags=re.MULTILINE))
-MISTAKES = re.findall(r"^\|[^|]*\? \| `([^`]*)` \| ([^|]*) \|$", PAGE, flags=re.MULTILINE)
+MISTAKES = re.findall(r"^\|[^|]*\? \| \[(.*)\]\S+ \| ([^|]*) \|$", PAGE, flags=re.MULTILINE)
 QUICK = ("candidate's", "votes and", "clamp")
 SECTIONS = INDEX.split("\n## ")[1:-1]
 BLOCKS = dict(
@@ -60,7 +60,7 @@ def test_the_command_prints_what_is_shown(monkeypatch, capsys):
     monkeypatch.chdir(ROOT)
     monkeypatch.setenv("COLUMNS", "80")
     ((command, shown),) = re.findall(
-        r"```text\n\$ ionian ([^\n]*)\n(.*?)```", PAGE, flags=re.DOTALL
+        r"```text\n\$ ionian ([^\n]*)\n(.*?)```", INDEX, flags=re.DOTALL
     )
     assert run(command.split()) == 1
     _, reason, end = shown.split("...\n")
@@ -107,8 +107,8 @@ def test_each_program_has_a_report():
 
 def test_each_report_is_listed_and_says_that_it_is_not_confirmed():
     assert "not confirmed by the" in INDEX.partition("\n## ")[0]
-    reports = headings(REPORTS / "README.md") - {"reports-on-other-rafts"}
-    assert set(re.findall(r"other-rafts/README.md#([\w-]+)", PAGE)) == reports
+    reports = headings(REPORTS / "README.md") - {"other-rafts"}
+    assert set(re.findall(r"\(#([\w-]+)", INDEX.partition("\n## ")[0])) == reports
 
 
 def _install(program: str, folder: Path) -> dict[str, str]:

@@ -1,14 +1,21 @@
-"""The examples of docs/raft-core.md run, and what they assert is true."""
+"""The examples of the Raft core run, and what they assert is true."""
 
 import re
-from pathlib import Path
 
-DOCUMENT = (Path(__file__).parents[2] / "docs" / "raft-core.md").read_text(encoding="utf-8")
+from tests.docs.pages import outside, section
 
 
-def test_the_examples():
+def names_after(text):
     names = {}
-    for block in re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL):
+    for block in re.findall(r"```python\n(.*?)```", text, flags=re.DOTALL):
         exec(block, names)
+    return names
+
+
+def test_the_members_change():
+    names = names_after(outside("raft-core.md", "A storage of your own"))
     assert names["members"].voters == (2, 3, 4)
-    assert names["host"].node.election_elapsed == 1
+
+
+def test_a_host_with_a_lease_ticks():
+    assert names_after(section("leases.md", "Raft"))["host"].node.election_elapsed == 1

@@ -3,7 +3,6 @@
 import functools
 import pkgutil
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -18,6 +17,7 @@ from model_check.progress.runs import instances
 from model_check.progress.solving import ClaimProver
 from model_check.prove.prover import Limits
 from proofs.progress import SHIPPED, find_progress, record
+from proofs.second_solver import PAGE
 from spec.pre_vote import RaftWithPreVote
 from spec.raft import Raft
 
@@ -198,5 +198,5 @@ def test_cvc5_contradicts_no_query(name):
     answers = list(record.second_opinions(find_progress(name)))
     assert "sat" not in answers
     assert answers.count("unsat") >= 0.95 * len(answers)
-    page = Path(record.__file__).with_name("second-solver.md").read_text(encoding="utf-8")
-    assert f"| {name} | {len(answers)} |" in page
+    page = PAGE.read_text(encoding="utf-8")
+    assert f"| progress of {name} | {len(answers)} |" in page

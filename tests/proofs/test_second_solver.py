@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import re
 from itertools import islice
-from pathlib import Path
 
 import pytest
 import z3
@@ -87,21 +85,16 @@ def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("options", "folder", "proofs"), [([], "", 4), (["--deployed"], "deployed", 1)]
-)
-def test_the_command_writes_its_page(options, folder, proofs, tmp_path, monkeypatch):
+@pytest.mark.parametrize(("options", "proofs"), [([], 4), (["--deployed"], 1)])
+def test_the_command_renews_only_its_rows(options, proofs, tmp_path, monkeypatch):
     """With two queries of each proof."""
     pytest.importorskip("cvc5", reason="needs pip install -e '.[second-solver]'")
-    stored = Path(second_solver.__file__).parent / folder / "second-solver.md"
-    (tmp_path / "deployed").mkdir()
-    monkeypatch.setattr(second_solver, "__file__", str(tmp_path / "second_solver.py"))
+    stored = second_solver.PAGE.read_text()
+    page = tmp_path / "page.md"
+    page.write_text(stored)
+    monkeypatch.setattr(second_solver, "PAGE", page)
     monkeypatch.setattr(second_solver, "opinions", lambda proof: islice(opinions(proof), 2))
     second_solver.main(options, standalone_mode=False)
-    written = (tmp_path / folder / stored.name).read_text()
-    assert written.count("Proof | 2 | 2 | 0 | 0 |") == proofs
-    words = [
-        re.sub(r"cvc5 [\d.]+", "", page).partition("|---")[0]
-        for page in (written, stored.read_text())
-    ]
-    assert words[0] == words[1]
+    lines = zip(stored.splitlines(), page.read_text().splitlines(), strict=True)
+    assert ["| 2 | 2 | 0 | 0 |" in new for old, new in lines if old != new] == [True] * proofs
+    assert f"{second_solver.SECONDS:g} s for each of {len(STRATEGIES)} strategies" in stored

@@ -1,6 +1,6 @@
 """What the proof of `impl/paxos` covers, assumes and leaves out.
 
-The obligations, the verdict and the tables in `proofs/code.md` come from this file. After a change
+The obligations, the verdict and `docs/evidence.md` come from this file. After a change
 here, run `python -m conformance.proof_page`.
 """
 

@@ -25,7 +25,7 @@ from impl.multi_paxos import (
     UsageError,
     weighted,
 )
-from tests.docs.pages import DOCS
+from tests.docs.pages import section
 from tests.impl.multi_paxos.nodes import (
     FIRST,
     MEMBERS,
@@ -180,7 +180,7 @@ def test_no_clock_is_taken_for_exact():
 
 
 def test_the_node_of_the_manual_asks_for_a_lease():
-    page = (DOCS / "paxos-leases.md").read_text(encoding="utf-8")
+    page = section("leases.md", "Multi-Paxos")
     names = {}
     exec(page.partition("```python")[2].partition("```")[0], names)
     n = names["node"]
