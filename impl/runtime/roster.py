@@ -6,6 +6,7 @@ never forget one. So they notice a wiped folder, and one of another cluster with
 
 from __future__ import annotations
 
+import math
 from typing import Annotated
 
 from msgspec import Meta, Struct, field
@@ -66,6 +67,13 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """Which frames and entries the node knows."""
     readers: dict[NodeId, Reader] = field(default_factory=dict)
     """Nodes pass these on and store them, so they also know those of a member that is down."""
+    restored: int = 0
+    """When the cluster began from its backup, by the clock of `life`; else 0."""
+
+    @property
+    def seconds_since_restore(self) -> float:
+        """At the start of this life. Infinite for a cluster that began without a backup."""
+        return max(self.life - self.restored, 0) / 1e6 if self.restored else math.inf
 
     @property
     def is_earlier_release(self) -> bool:

@@ -38,6 +38,10 @@ _ERRORS: dict[Outcome, type[ReplicaError]] = {
 }
 
 
+class _Unread(NotApplied, ValueError):
+    """A member cannot read a command. An upgraded one would refuse it for that member's sake."""
+
+
 @dataclass(eq=False)
 class _Call:
     seconds: float
@@ -47,6 +51,7 @@ class _Call:
     """Whether a command was sent to a member that has not refused it."""
     is_decided: bool = False
     has_ended: bool = False
+    is_command: bool = False
     waits: bool = False
     problem: str = ""
 
@@ -207,6 +212,7 @@ class Client:
         await self._window.acquire()
         number = self._oldest + len(self._numbered)
         self._numbered.append(call)
+        call.is_command = True
         try:
             yield number
         finally:
@@ -269,13 +275,14 @@ class Client:
             try:
                 return self._codec.decode(answer.data)
             except Unreadable as error:
-                kind = ResultLost if call.is_in_doubt else NotApplied
+                kind: type[Exception] = ResultLost if call.is_in_doubt else NotApplied
                 raise kind(f"the result holds {error}; name its class in types=") from None
         text = answer.data.decode(errors="replace")
         if answer.outcome in _ERRORS:
             raise _ERRORS[answer.outcome](text)
         if answer.outcome == "invalid" and not call.is_in_doubt:
-            raise ValueError(f"the member cannot serve the call: {text}")
+            kind = _Unread if call.is_command else ValueError
+            raise kind(f"the member cannot serve the call: {text}")
         raise _in_view_of(call, NotApplied(text))
 
 

@@ -7,6 +7,7 @@
   `clients.py`: also those of clients. `claims.py`: refuses an object that was used before.
 - `outcomes.py`: what counts of a result or an exception. `digests.py`: their running digest.
   `named_outcomes.py`: the same in format 2. `reading.py`: which format an entry has.
+  `fingerprints.py`: a hash of the whole state.
 - `applier.py`: gives commands, reads and snapshots their turns, and keeps the event loop free.
 - `long_work.py`: a command or query that goes on in a thread, and a snapshot that does.
 """

@@ -44,6 +44,8 @@ class Applier:
         self.queued_bytes = 0
         self.watch: Callable[[int, bool], None] | None = None
         """If set, it is called after each change, with the arguments of `announce`."""
+        self.after: dict[bytes, Callable[[], Steps]] = {}
+        """Work that follows once, on the next entry with these bytes."""
         self._now = system().monotonic
         self._tasks = tasks
         self._wake = wake
@@ -138,6 +140,8 @@ class Applier:
                 before = self.sessions.applied_commands
                 is_watched = self._on_apply is not None or self.watch is not None
                 yield from self._announcing(steps) if is_watched else steps
+                if self.after and item in self.after:
+                    yield from self.after.pop(item)()
                 commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * (commands or 1)

@@ -1,8 +1,9 @@
 """The forms of results in format 2. They stay the same while the user's classes change.
 
 Fields count by name, and a field that has its default does not count. So a class may gain one.
-But defaults may change too, and so may the numbers of an enum. For a declared class, the log
-therefore has a *baseline*: the first default of each field, and the first number of each member.
+But defaults may change too, and so may the numbers of an enum. The log therefore has a
+*baseline*: the first default of each field, and the first number of each member. An undeclared
+class gets there only after its first result; until then, each node goes by its own.
 """
 
 from __future__ import annotations
@@ -45,7 +46,10 @@ class NamedForms(Forms):
         super().__init__()
         self.baseline: Baseline = {}
         self.news: Baseline = {}
+        self.undeclared: Baseline = {}
+        """This node's own defaults and numbers, for the other classes that results have had."""
         self._declared = declared
+        self._met = set(declared.forms)
         self._fields: dict[type, list[_Field]] = {}
         self._budget: int | None = None
         """While a value is compared with a default: how many more records may be seen."""
@@ -56,19 +60,39 @@ class NamedForms(Forms):
         self.baseline = news | self.baseline
         self._fields = {}
         has_met_class = self.has_met_class
-        own = {
-            f"{kind.__name__}.{name}": data
-            for kind in self._declared.forms
-            for name, data in self._own_baseline(kind).items()
-        }
+        own = dict(self.undeclared)
+        for kind in self._declared.forms:
+            own |= self._own_baseline(kind)
         self.has_met_class = has_met_class
-        self.news = {name: data for name, data in own.items() if name not in self.baseline}
+        self.news = self._lacking(own)
+
+    def _lacking(self, own: Baseline) -> Baseline:
+        return {name: data for name, data in own.items() if name not in self.baseline}
+
+    def _meet(self, kind: type) -> None:
+        if kind not in self._met and len(self._met) < _MOST_CLASSES:
+            self._met.add(kind)
+            own = self._own_baseline(kind)
+            self.undeclared = own | self.undeclared
+            self.news = self._lacking(own) | self.news
 
     def _own_baseline(self, kind: type) -> Baseline:
-        if kind in self._declared.records:
-            return {field.name: field.default for field in self._fields_of(kind)}
-        members = getattr(kind, "__members__", {}) if issubclass(kind, int) else {}
-        return {name: values.encode(int(member)) for name, member in members.items()}
+        if is_record(kind) or issubclass(kind, Struct):
+            own = self._own_defaults(kind)
+        else:
+            members = getattr(kind, "__members__", {}) if issubclass(kind, int) else {}
+            own = {name: values.encode(int(member)) for name, member in members.items()}
+        return {f"{kind.__name__}.{name}": data for name, data in own.items()}
+
+    def _own_defaults(self, kind: type) -> dict[str, bytes]:
+        budget, self._budget = self._budget, None  # what is cached must not decide a form
+        defaults = _defaults(kind)
+        own = {
+            name: self._sketch(defaults[name], _DEFAULT_ITEMS) if name in defaults else b""
+            for name in sorted(compared_fields(kind))
+        }
+        self._budget = budget
+        return own
 
     def _of_record(self, record: Any, room: int, depth: int) -> object:
         if isinstance(record, type):
@@ -86,6 +110,19 @@ class NamedForms(Forms):
                 names.append(field.name)
                 items.append(item)
         return ["record", kind.__name__, names, self._forms(items, room // 2, depth)]
+
+    def fields_at_default(self, record: object) -> list[str]:
+        """The names of those that do not count."""
+        fields = self._fields.get(type(record)) or self._fields_of(type(record))
+        has_met_class = self.has_met_class
+        names = [
+            field.name
+            for field in fields
+            if field.default
+            and self._sketch(getattr(record, field.name), len(field.default)) == field.default
+        ]
+        self.has_met_class = has_met_class
+        return names
 
     def _sketch(self, item: object, size: int) -> bytes:
         """The encoded form of a value. It may be empty in place of more than `size` bytes."""
@@ -106,13 +143,11 @@ class NamedForms(Forms):
             self._budget = None
 
     def _fields_of(self, kind: type) -> list[_Field]:
-        budget, self._budget = self._budget, None  # what is cached must not decide a form
-        defaults = _defaults(kind)
-        fields = []
-        for name in sorted(compared_fields(kind)):
-            own = self._sketch(defaults[name], _DEFAULT_ITEMS) if name in defaults else b""
-            fields.append(_Field(name, self.baseline.get(f"{kind.__name__}.{name}", own)))
-        self._budget = budget
+        self._meet(kind)
+        fields = [
+            _Field(name, self.baseline.get(f"{kind.__name__}.{name}", own))
+            for name, own in self._own_defaults(kind).items()
+        ]
         if len(self._fields) < _MOST_CLASSES:
             self._fields[kind] = fields
         return fields
@@ -128,6 +163,7 @@ class NamedForms(Forms):
 
     def _number(self, member: Any) -> int:
         """Not the name: a correct `restore` may bring a number back in place of a member."""
+        self._meet(type(member))
         first = self.baseline.get(f"{type(member).__name__}.{member.name}")
         return int(values.decode(first) if first else member)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from contextvars import ContextVar
 
 from impl.runtime.formats import FIRST, SECOND
@@ -29,6 +30,10 @@ class Reading:
         """Those of the present entry."""
         self.fragile_index = 0
         """The last entry whose checksum would change with the classes; 0 if there is none."""
+        self.guessed_index = 0
+        """The last entry whose checksum may rest on a default that the baseline lacked."""
+        self.restored_at = -math.inf
+        """When the cluster began from a backup, by this machine's uptime. Only queries use it."""
 
     def begin(self, batch: Batch) -> None:
         """A batch is about to be applied."""
@@ -45,6 +50,8 @@ class Reading:
             forms.has_met_class = False
             if forms is self.named_forms:
                 self.format = SECOND
+                if not self.named_forms.undeclared.keys().isdisjoint(self.named_forms.news):
+                    self.guessed_index = index
             else:
                 self.fragile_index = index
         return form

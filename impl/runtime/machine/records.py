@@ -4,24 +4,36 @@ from __future__ import annotations
 
 import dataclasses
 import sys
+from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from datetime import timedelta
 from decimal import Decimal
 from functools import cached_property
 from inspect import get_annotations
+from types import CodeType, FunctionType
 from typing import Any, get_type_hints
 
-_EXACT = frozenset({int, str, bytes, list, dict, set})
-_FIXED_FACTORIES = (list, dict, set, tuple, frozenset, str, bytes, int, float, bool, Decimal)
+_EXACT = frozenset({int, str, bytes})
+_CONTAINERS = (list, dict, set, tuple, frozenset, deque, Counter, OrderedDict)
+_FIXED_FACTORIES = (*_CONTAINERS, str, bytes, int, float, bool, Decimal, timedelta)
 
 
 def is_fixed(factory: Any) -> bool:
     """Whether a factory of defaults gives the same value on all nodes."""
+    if type(factory) is FunctionType:
+        return _is_literal(factory.__code__)
     if not isinstance(factory, type) or not dataclasses.is_dataclass(factory):
         return factory in _FIXED_FACTORIES
     own: Any = factory
     runs_code = hasattr(own, "__post_init__") or not own.__dataclass_params__.init
     return not runs_code and len(fixed_defaults(own)) == len(dataclasses.fields(own))
+
+
+def _is_literal(code: CodeType) -> bool:
+    """Whether a function can reach nothing but its constants, as `lambda: ["new"]`."""
+    has_names = code.co_names or code.co_freevars or code.co_varnames
+    return not has_names and CodeType not in map(type, code.co_consts)
 
 
 def fixed_defaults(kind: Any) -> dict[str, Callable[[], object]]:
@@ -107,7 +119,7 @@ def _resolved(annotation: object, names: dict[str, object]) -> object:
 
 
 def _is_same(value: object, default: object) -> bool:
-    if type(value) in _EXACT:  # a default of these containers is empty
+    if type(value) in _EXACT or (type(value) in _CONTAINERS and not default):
         return value == default
     try:
         return value == default and repr(value) == repr(default)  # 2.50 is not 2.5

@@ -93,6 +93,21 @@ class Appeal(Report, tag=28):
     """The report of a node that differs from an earlier majority again. It is no vote."""
 
 
+class AskState(_Frame, tag=29):
+    """Asks for the `State` at the sender's next entry without effect."""
+
+
+class State(_Frame, tag=30):
+    """The sender's digest at an index, and the hash of its object there."""
+
+    index: _Number
+    digest: _Digest
+    fingerprint: bytes
+    """Empty if `snapshot` has failed."""
+    defaults: dict[str, bytes]
+    """Those of the undeclared classes in its results."""
+
+
 class Ping(_Frame, tag=9):
     """Asks for a Pong. This frame and the next six are unknown to earlier releases."""
 
@@ -239,7 +254,8 @@ class _TimeoutNow(_Frame, tag=23):
 
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
-_Operation: TypeAlias = Change | HandOver | LogLost | Report | Appeal | Inquiry | Receipt
+_Comparing: TypeAlias = Report | Appeal | AskState | State
+_Operation: TypeAlias = Change | HandOver | LogLost | _Comparing | Inquiry | Receipt
 _Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
 _Connecting: TypeAlias = Greeting | Description | Ping | Pong
 _Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer

@@ -17,7 +17,7 @@ from impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnk
 from impl.runtime.objects.access import Access
 from impl.runtime.objects.guard import Guard
 from impl.runtime.objects.lines import NOBODY, Turn
-from impl.runtime.objects.store import LOCK, QUEUE, Chance, Ending
+from impl.runtime.objects.store import LOCK, Chance, Ending
 from impl.runtime.system.present import system
 
 _RENEWALS = 4
@@ -152,12 +152,13 @@ class Claim:
 
     async def _prepare(self) -> bool:
         """Get ready for the block. False if the claim has expired meanwhile."""
-        if self._place[0] == QUEUE:
-            # Read, and not the result of a command: a large result does not survive a failover.
-            item = await self._ask("item", self._name())
-            if item is None:
-                return False
-            self.item = item
+        while (delay := await self._read_start()) is not None and delay > 0:
+            if self._left() <= 0:
+                raise self._too_early(delay)
+            await asyncio.sleep(min(delay, self._left(), self._seconds / _RENEWALS))
+            await self._renew(self._patience())
+        if delay is None:
+            return False
         # If an answer was slow, as across an election, too little of the time is left.
         while system().uptime() - self._sent_at > self._seconds / 2:
             if self._left() + _GRACE < 0:
@@ -165,6 +166,20 @@ class Claim:
             if not await self._renew(self._patience()):
                 return False
         return True
+
+    async def _read_start(self) -> float | None:
+        """The seconds until the block may begin; None if the claim has ended.
+
+        The item is read, too: as a command's result, a large one would not survive a failover.
+        """
+        if self.is_owned:
+            item, delay = await self._ask("start", self.owner) or (None, 0)
+        else:
+            item, delay = await self._ask("item", self.token), 0
+        if item is None:
+            return None
+        self.item = item
+        return float(delay)
 
     # --- Holding
 
@@ -242,6 +257,11 @@ class Claim:
         kind, name = self._place
         state = "is held" if kind == LOCK else "is empty"
         return NotApplied(f"timed out: the {kind} {name!r} {state}")
+
+    def _too_early(self, delay: float) -> NotApplied:
+        kind, name = self._place
+        earlier = f"a holder of the {kind} {name!r} from before the restore may still run"
+        return NotApplied(f"timed out: {earlier}; try again in {math.ceil(delay)} s")
 
     def _lost(self) -> ClaimLost:
         kind, name = self._place

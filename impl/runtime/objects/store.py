@@ -6,6 +6,7 @@ renews. Logs and clients of release 0.3.0 take claims without owners, and withou
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from collections.abc import Callable
 from dataclasses import astuple, dataclass
@@ -14,6 +15,7 @@ from typing import Any, Literal, TypeAlias
 from impl.runtime.machine.long_work import Copy
 from impl.runtime.machine.reading import READING
 from impl.runtime.objects.lines import Held, Line, Turn
+from impl.runtime.system.present import system
 
 Ending: TypeAlias = Literal["done", "failed", "unused"]
 
@@ -145,10 +147,18 @@ class Objects:
             return None
         return self._ask_turn(kind, name, owner)
 
-    def _ask_item(self, kind: str, name: str, claim: bytes | int) -> bytes | None:
+    def _ask_start(self, kind: str, name: str, owner: bytes) -> list[object] | None:
+        """A claim's item, and the seconds until its holder may begin. None if it has ended.
+
+        A restore erases claims whose holders still run. They end within their period.
+        """
         line = self._line(kind, name)
-        held = line.claims.get(line.token_of(claim))
-        return None if held is None else held.item
+        held = line.claims.get(line.token_of(owner))
+        if held is None:
+            return None
+        reading = READING.get()
+        restored_at = -math.inf if reading is None else reading.restored_at
+        return [held.item, restored_at + held.seconds - system().uptime()]
 
     def _do_take(
         self, kind: str, name: str, owner: bytes, seconds: float, number: int, *seen: Any
@@ -227,6 +237,10 @@ class Objects:
     def _ask_is_free_or_newer(self, kind: str, name: str, token: int) -> bool:
         newest = next(reversed(self._line(kind, name).claims), 0)
         return bool(self._free(kind, name)) or newest > token
+
+    def _ask_item(self, kind: str, name: str, token: int) -> bytes | None:
+        held = self._line(kind, name).claims.get(token)
+        return None if held is None else held.item
 
     def _do_claim(self, kind: str, name: str, seconds: float) -> int | None:
         if not self._free(kind, name):

@@ -15,7 +15,7 @@
   and ignores commands: the driver gives those to the applier, which has the user's object.
 - `transfers.py`: sends and receives snapshots. `turns.py`: which node may take one.
 - `comparison.py`: exchanges digests with the peers. `tally.py`: counts who agrees.
-  `verdicts.py`: remembers that this node has differed.
+  `verdicts.py`: remembers that this node has differed. `audit.py`: compares whole states.
 - `versions.py`: admits commands of a new version of `apply`.
   `readers.py`: refuses those that a member could not read, and chooses the format.
 - `outbox.py`: the messages that leave. `inbox.py`: arriving frames that are not Raft's.

@@ -26,8 +26,8 @@ class Draft:
     """The object's state in a file that has no name yet. An error here does not concern the log."""
 
     def __init__(self, sessions: Sessions, path: Path, opened: ExitStack) -> None:
-        self.digests = sessions.digests
-        self.index = self.digests.last.index
+        self.lineage = sessions.digests.lineage
+        self.index = sessions.digests.last.index
         folder = opened.enter_context(closing(Folder(path.parent)))
         self._writer = snapshots.writer_in(folder, path.name, opened, snapshots.BACKUP)
         self._parts = sessions.backup()
@@ -47,13 +47,13 @@ async def back_up(driver: Driver, path: Path, seconds: float, stale: bool) -> No
 
 
 async def _attempt(driver: Driver, path: Path, seconds: float, stale: bool) -> bool:
-    """False if a snapshot has replaced the state, so that the draft can never be confirmed."""
+    """False if a snapshot or an audit came between, so that the draft can never be confirmed."""
     comparison = driver.comparison
     sessions = driver.applier.sessions
     drafts: list[Draft] = []
 
     def is_replaced() -> bool:
-        return drafts[0].digests is not sessions.digests
+        return drafts[0].lineage is not sessions.digests.lineage
 
     def is_settled() -> bool:
         # A stale backup is for a cluster without a majority, where nobody could confirm it.

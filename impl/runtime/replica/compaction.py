@@ -35,6 +35,7 @@ class _Taken:
 
     index: int
     name: str
+    lineage: object
 
 
 @dataclass(frozen=True)
@@ -156,6 +157,8 @@ class SnapshotMachine:
         hooks = self._hooks
         if taken.index <= self._log.snapshot_index:  # the leader's snapshot has overtaken it
             self._taken = None
+        elif taken.lineage is not self._applier.sessions.digests.lineage:
+            self._taken = None  # it has a digest that this node has given up
         elif hooks.confirms(taken.index) and (is_due or not hooks.is_awaited(taken.index)):
             hooks.happen(Compact(host.id, taken.index, self.snapshot()))
             self._taken = None
@@ -199,7 +202,7 @@ class SnapshotMachine:
                 return
         self.failure = None
         self._interval = max(self._least, writing.size)
-        self._taken = _Taken(index, name)
+        self._taken = _Taken(index, name, writing.lineage)
         logger.info("node %d: wrote %s, %d bytes", host.id, name, writing.size)
 
 
@@ -207,6 +210,7 @@ class _Writing:
     """A snapshot's file. Both steps run in threads, and only the first needs the object."""
 
     _writer: SnapshotWriter
+    lineage: object
 
     def __init__(self, sessions: Sessions, log: Log, name: str, opened: ExitStack) -> None:
         self._sessions = sessions
@@ -215,6 +219,7 @@ class _Writing:
 
     def begin(self) -> None:
         self._writer = self._open()
+        self.lineage = self._sessions.digests.lineage
         self._parts = self._sessions.snapshot()
         if not self._parts.is_copy:
             self._writer.add(self._parts)

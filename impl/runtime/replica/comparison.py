@@ -6,6 +6,7 @@ snapshot or a backup needs its index confirmed; the peers are then asked to repo
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -16,6 +17,7 @@ from impl.runtime.machine.digests import Mark
 from impl.runtime.machine.sessions import Sessions
 from impl.runtime.network.frames import Appeal, Report
 from impl.runtime.replica import verdicts
+from impl.runtime.replica.audit import Audit
 from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 from impl.runtime.replica.tally import Difference, Tally
 from impl.runtime.roster import Roster
@@ -53,7 +55,10 @@ class Comparison:
         send: Callable[[int, Report], None],
         demand_snapshot: Callable[[int], None],
         acquit: Callable[[], None],
+        audit: Audit,
+        repeat_reads: Callable[[], None],
     ) -> None:
+        self.audit = audit
         self.tally = Tally(node.id, sessions.digests)
         self.verdict: Mark | None = None
         """After Diverged: what the folder must remember."""
@@ -67,11 +72,13 @@ class Comparison:
         self._send = send
         self._demand_snapshot = demand_snapshot
         self._acquit = acquit
+        self._repeat_reads = repeat_reads
         self._lives: defaultdict[int, int] = defaultdict(int)
         self._partners: dict[int, _Partner] = {}
         self._replayed = node.log.last_index
         """Up to here, this life has applied what other code may have applied first."""
-        self._has_result = False
+        self._first_result = math.inf
+        """The index of this life's first command."""
         self._wanted = self._asked = 0
         self._counted: Mark | None = None
         """The last digest at the last count; None if a peer has said something since."""
@@ -100,8 +107,8 @@ class Comparison:
 
     def notice_result(self) -> None:
         """A command of this life was applied. All before the first one counts as replayed."""
-        if not self._has_result:
-            self._has_result = True
+        if self._first_result == math.inf:
+            self._first_result = self._sessions.digests.last.index
             self._replayed = max(self._replayed, self._sessions.digests.last.index)
 
     def obstacle(self) -> str:
@@ -144,6 +151,7 @@ class Comparison:
     def restored(self) -> None:
         """The object has the state of a snapshot."""
         self.tally.begin(self._sessions.digests)
+        self.audit.turn_to(None)
         self._sessions.differs_again = False
         self._counted = None
         self._report_anew()
@@ -166,6 +174,7 @@ class Comparison:
         self._ticks += 1
         if self._ticks % HEARTBEAT_TICKS == 0:
             self._beat()
+        self.audit.tick()
         self._notice_dispute()
         verdict = self._sessions.verdict
         if verdict and self.tally.appeal and not self.tally.can_hear_appeal(self._node.voters):
@@ -205,11 +214,15 @@ class Comparison:
         difference = tally.count(self._node.voters)
         self._counted = tally.own.last
         if difference is not None:
+            tally.dispute = difference
+            if self._is_audited(difference):
+                return
             undecided = Mark(verdicts.UNDECIDED, difference.index, 0)
             self.verdict = difference.majority or earlier or undecided
-            tally.dispute = difference
+            self.audit.turn_to(None)
             self._report_anew()  # without a majority, the peers need this to notice the split
             raise Diverged(self._final(difference))
+        self.audit.turn_to(None)
         if earlier is not None and tally.appeal is None:
             self._review(earlier)
         if tally.dispute is None:
@@ -218,6 +231,35 @@ class Comparison:
             # Else each start would adopt the origin anew, and overlook what the replay did.
             self._demand_snapshot(max(tally.own.last.index, tally.start + 1))
             self._report_anew()
+
+    def _is_audited(self, difference: Difference) -> bool:
+        """Whether the node goes on, since its state is that of the majority, or may prove so."""
+        audit = self.audit
+        peers = [peer for peer in difference.peers if self._partners[peer].knows_appeals]
+        if not peers or not audit.could_excuse(difference):
+            return False
+        peer = min(peers, key=lambda peer: bool(audit.problem(peer)))
+        if audit.problem(peer):
+            self.tally.defer(peer)
+        audit.turn_to(peer)
+        # A caller's result must not pass unchecked, unless a guess explains the difference.
+        is_unseen = difference.index < self._first_result or self._sessions.reading.guessed_index
+        mark = audit.excuse(difference.majority if is_unseen and not difference.is_exact else None)
+        # Without a majority, both sides come here. They must not swap their digests.
+        if mark is not None and (difference.majority is not None or peer < self._node.id):
+            text = "node %d: had other results up to index %d, but has the state of node %d"
+            logger.warning(text, self._node.id, mark.index, peer)
+            self._rejoin(mark)
+        return not audit.has_failed
+
+    def _rejoin(self, mark: Mark) -> None:
+        self.tally.rejoin(mark)
+        self.audit.turn_to(None)
+        self._sessions.differs_again = False
+        self._counted = None
+        self._repeat_reads()
+        self._demand_snapshot(self.tally.start)  # else each start would need an audit
+        self._report_anew()
 
     def _review(self, verdict: Mark) -> None:
         if self._sessions.differs_again or self.tally.trusted >= verdict.index:
@@ -238,7 +280,7 @@ class Comparison:
         partner = self._partners[peer]
         tally = self.tally
         own = tally.own
-        appeals = self._sessions.differs_again
+        appeals = self._sessions.differs_again or self.audit.peer is not None
         if appeals and not partner.knows_appeals:
             return
         first_index = max(partner.told, own.first_index, own.last.index - 2 * _KEPT)
@@ -269,6 +311,8 @@ class Comparison:
 
     def _undecided(self, dispute: Difference) -> str:
         split = f"differs from {_named(dispute.peers)} {self._where(dispute)}"
+        if self.audit.peer is not None:
+            return f"{split}, and waits to compare its state with that of node {self.audit.peer}"
         fix = "start the voters that are down, or restart the wrong node with the right code"
         return f"{split}, and no majority decides; {fix}"
 

@@ -37,6 +37,7 @@ from impl.runtime.network import frames
 from impl.runtime.network.admission import Admission
 from impl.runtime.network.connection import BadPeer
 from impl.runtime.network.peers import Handlers, Peers
+from impl.runtime.replica.audit import Audit
 from impl.runtime.replica.commands import Commands
 from impl.runtime.replica.compaction import Hooks, SnapshotMachine
 from impl.runtime.replica.comparison import Comparison
@@ -98,6 +99,7 @@ class Driver:
         self._stored_at_start = log.storage.last_index()
         self.tasks = Tasks(self.stop)
         sessions = Sessions(machine, self.id, roster.life, self._answer, verdict, settings.skip)
+        sessions.reading.restored_at = system().uptime() - roster.seconds_since_restore
         self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
         self._prepare_host(roster)
         self._prepare_network(roster, describe)
@@ -160,7 +162,14 @@ class Driver:
         election_timeout = self.settings.election_timeout
         limits = (self.settings.max_pending, election_timeout)
         self.comparison = Comparison(
-            node, roster.life, sessions, self.peers.send, self.snapshot_machine.demand, self._acquit
+            node,
+            roster.life,
+            sessions,
+            self.peers.send,
+            self.snapshot_machine.demand,
+            self._acquit,
+            Audit(self.id, self.applier, self.peers.send, self._propose, self.hearing.problem),
+            self._repeat_reads,
         )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
         readers = Readers(node, self.admission, sessions.reading)
@@ -387,6 +396,16 @@ class Driver:
 
     def _acquit(self) -> None:
         self.tasks.spawn(in_thread(partial(remove_verdict, self.log.folder)))
+
+    def _propose(self, entry: bytes) -> bool:
+        with suppress(ProposalRefused):
+            if self.reaches_leader():
+                self._happen(events.Propose(self.id, entry))
+                return True
+        return False
+
+    def _repeat_reads(self) -> None:
+        self.reads.repeat_held()
 
     def _confirms(self, index: int) -> bool:
         return self.comparison.confirms(index)

@@ -31,6 +31,8 @@ class Inbox:
         node = self.node
         if isinstance(frame, frames.Report):
             self.comparison.receive(peer, frame)
+        elif isinstance(frame, frames.AskState | frames.State):
+            self.comparison.audit.receive(peer, frame)
         elif isinstance(frame, frames.Change | frames.HandOver):
             self.requests.receive(frame)
         elif isinstance(frame, frames.Inquiry):

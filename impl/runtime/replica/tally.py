@@ -67,6 +67,17 @@ class Tally:
         """The index of the verdict, while this node appeals."""
         self.dispute: Difference | None = None
         """The difference from the rivals, while there are any."""
+        self._compare_anew()
+
+    def rejoin(self, mark: Mark) -> None:
+        """Go on from the digest of a peer whose state has proved equal to this node's."""
+        self.own.adopt(mark)
+        self.own.lineage = object()
+        self.start = self.own.last.index  # so the peers forget the former digests
+        self.appeal = self.dispute = None
+        self._compare_anew()
+
+    def _compare_anew(self) -> None:
         for witness in self._witnesses.values():
             witness.matched = -1
             witness.differs_at = None
@@ -77,6 +88,10 @@ class Tally:
         self._without_digests.discard(peer)
         if not has_digests:
             self._without_digests.add(peer)
+
+    def defer(self, peer: int) -> None:
+        """If several peers overrule this node, name another one next."""
+        self._witnesses[peer] = self._witnesses.pop(peer)
 
     def hear(self, peer: int, report: Report) -> None:
         """Take a report from the peer's present life."""

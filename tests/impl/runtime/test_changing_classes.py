@@ -55,6 +55,7 @@ CHANGES = {
     "a list": note(("tags", list, field(default_factory=list)), TEXT, SIZE),
     "a field of a new type": note(TEXT, SIZE, ("more", Options, field(default_factory=Options))),
     "another order": note(SIZE, TEXT),
+    "a literal": note(TEXT, SIZE, ("tags", list, field(default_factory=lambda: ["new"]))),
     "another default": note(TEXT, ("size", int, 2)),
     "a first default": note(("text", str, "a"), SIZE),
 }
@@ -106,6 +107,14 @@ async def test_a_member_that_is_down_is_remembered_until_it_is_upgraded(virtual)
         assert "node 3 lacks the type Level" in str(second)
     await virtual.start(3)
     assert await virtual[1].submit(tagged) == tagged
+
+
+@in_virtual_time
+async def test_an_older_member_refuses_a_newer_client_as_any_other_would(virtual):
+    await virtual.found(1, machine=journal_of(Old))
+    with pytest.raises(NotApplied, match="no field 'tag'") as caught:
+        await virtual.client(types=[Tagged]).submit(Tagged(text="a", tag="new"))
+    assert isinstance(caught.value, ValueError)
 
 
 @in_virtual_time

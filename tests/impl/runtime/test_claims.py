@@ -132,3 +132,31 @@ async def test_a_token_from_before_a_restore_ends_no_other_claim(virtual):
     assert not await client.run(lambda home: Lock(home, "name").renew(token))
     assert not await client.run(lambda home: Lock(home, "name").release(token))
     assert await virtual[1].run(lambda home: Lock(home, "name").release(token))
+
+
+@pytest.mark.parametrize("kind", [LOCK, "queue"])
+@in_virtual_time
+async def test_a_restore_delays_holders_for_one_period_whatever_restarts(virtual, kind):
+    async def enter(home, **options):
+        lock = Lock(home, "name", seconds=8).hold(**options)
+        async with lock if kind == LOCK else Queue(home, "name").take(seconds=8, **options):
+            return virtual.now
+
+    await virtual.found(1, machine=Objects)
+    for item in "ab":
+        await virtual[1].run(lambda home, item=item: Queue(home, "name").put(item))
+    await virtual[1].backup("/backups/backup")
+    virtual.kill(1)
+    names = virtual.node(1).computer.disk.names
+    backup = names["backup"]
+    names.clear()
+    names["/backups/backup"] = backup
+    virtual.nodes._options["from_backup"] = "/backups/backup"
+    restored_at = virtual.now
+    await virtual.start(1)
+    with pytest.raises(NotApplied, match="before the restore may still run; try again in 5 s"):
+        await virtual.client().run(lambda home: enter(home, timeout=3))
+    for _ in range(2):
+        virtual.kill(1)
+        await virtual.start(1)
+        assert 8 <= await virtual[1].run(enter) - restored_at < 9

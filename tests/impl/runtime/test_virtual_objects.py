@@ -14,6 +14,7 @@ from impl.runtime.objects.guard import Guard
 from impl.runtime.objects.lines import Line
 from impl.runtime.objects.store import Objects
 from impl.runtime.replica.commands import Commands
+from impl.runtime.replica.comparison import Comparison
 from impl.runtime.testing.real_run import Outcome
 from impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
 from tests.impl.runtime.test_planted import plant
@@ -31,6 +32,10 @@ UNDONE = {
         (NamedForms.learn, "news | self.baseline", "{}"),
         "classes, node . has stopped: .* differs",
     ),
+    "equal states excuse nothing": (
+        (Comparison._is_audited, "if not peers", "if True"),
+        "classes, node . has stopped: .* differs",
+    ),
     "a flag is read by its number": (
         (Codec._made, "if type(named) is dict", "if False"),
         "classes, (the flag|node . has stopped)",
@@ -41,7 +46,11 @@ UNDONE = {
     ),
     "a token names a claim": (
         (Claim._name, "if self.is_owned", "if False"),
-        "restore, a holder of the long lock runs on",
+        "restore, .* has two holders",
+    ),
+    "a holder begins at once after a restore": (
+        (Claim._prepare, "and delay > 0", "and False"),
+        "restore, .* has two holders",
     ),
     "a cancelled claim stays": (
         (Claim.take, "if self._is_sent:", "if False:"),

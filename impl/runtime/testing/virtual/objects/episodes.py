@@ -61,7 +61,8 @@ class _Episode:
         self._have_died = False
 
     def _new_nodes(self, size: int) -> Nodes:
-        make = cast("Callable[[int], VirtualStore]", partial(Shop, self._world.find))
+        has_receipts = self._random.random() < 0.5
+        make = cast("Callable[[int], VirtualStore]", partial(Shop, self._world.find, has_receipts))
         return Nodes(self._world, size, make, self._options)
 
     def _new_client(self, name: str) -> Place:
@@ -94,6 +95,11 @@ class _Episode:
     async def _start(self) -> None:
         await asyncio.gather(*map(self._nodes.start, self._nodes.members))
 
+    def _isolate(self, place: Place) -> None:
+        name = place.life.computer.name
+        nodes = self._nodes.members
+        self._world.network.cut = {frozenset((name, node.computer.name)) for node in nodes}
+
     # --- The kinds
 
     async def _cancel(self) -> None:
@@ -105,11 +111,9 @@ class _Episode:
         self._workers.start(pause=1)
         holder = await self._workers.hold_long(self._client, periods=2)
         await asyncio.sleep(self._random.random())
-        network = self._world.network
-        name = self._client.life.computer.name
-        network.cut = {frozenset((name, node.computer.name)) for node in self._nodes.members}
+        self._isolate(self._client)
         await (await self._workers.hold_long(self._other_client, periods=0))
-        network.heal()
+        self._world.network.heal()
         await holder
 
     async def _late(self) -> None:
@@ -151,13 +155,16 @@ class _Episode:
         self._have_died = True
         await self._nodes.end()
         await asyncio.sleep(0.01)  # answers that were on their way
-        self._judge.restored(promised)
+        self._judge.promised = promised
         self._options = self._options | Options(from_backup=_BACKUP)
         self._nodes = self._new_nodes(len(self._nodes.members))
         for node in self._nodes.members:
             node.computer.disk.names[_BACKUP] = first.computer.disk.names["backup"]
+        if self._random.random() < 0.5:  # the holder does not learn of the restore
+            self._isolate(self._client)
         await self._start()
         await (await self._workers.hold_long(_place(self._nodes.members[0]), periods=0.5))
+        self._world.network.heal()
         await holder
 
     async def _classes(self) -> None:

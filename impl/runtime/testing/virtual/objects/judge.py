@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
 
 from impl.runtime.errors import NotApplied
 from impl.runtime.objects.access import Home
@@ -20,13 +19,6 @@ _MOST_COMMANDS = 4
 """For one item: to put it, to stand in line, to take it and to end the claim."""
 
 
-@dataclass(eq=False)
-class _Holder:
-    what: str
-    forgotten_at: float | None = None
-    """When a restore erased its claim. It cannot know that before its next renewal."""
-
-
 class Judge:
     """Claims last `seconds`."""
 
@@ -36,28 +28,18 @@ class Judge:
         """The items that were acknowledged."""
         self.done: set[int] = set()
         self._world = world
-        self._holders: list[_Holder] = []
+        self._holders: list[str] = []
 
     @contextmanager
     def holding(self, what: str) -> Iterator[None]:
         """Around the block of a claim."""
-        if any(other.what == what and other.forgotten_at is None for other in self._holders):
+        if what in self._holders:
             self._world.find(f"{what} has two holders")
-        holder = _Holder(what)
-        self._holders.append(holder)
+        self._holders.append(what)
         try:
             yield
         finally:
-            self._holders.remove(holder)
-            since = holder.forgotten_at
-            if since is not None and self._world.loop.now > since + self.seconds:
-                self._world.find(f"a holder of {what} runs on, although a restore erased its claim")
-
-    def restored(self, promised: set[int]) -> None:
-        """The cluster goes back to a time without claims, at which these items were promised."""
-        self.promised = promised
-        for holder in self._holders:
-            holder.forgotten_at = self._world.loop.now
+            self._holders.remove(what)
 
     def count(self, commands: int, items: int, waiters: int) -> None:
         """So many commands have served so many items."""

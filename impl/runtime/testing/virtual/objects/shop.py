@@ -26,6 +26,12 @@ def order_class(generation: int) -> Any:
     return make_dataclass("Order", fields, namespace={"rights": rights}, frozen=True, kw_only=True)
 
 
+@cache
+def _receipt_class(generation: int) -> Any:
+    """It is not declared, and each generation has another default."""
+    return make_dataclass("Receipt", [("order", object), ("copies", int, generation)])
+
+
 def draw_order(generation: int, writer: str, number: int, random: Random) -> object:
     """Some use what earlier generations lack."""
     kind = order_class(generation)
@@ -37,14 +43,16 @@ def draw_order(generation: int, writer: str, number: int, random: Random) -> obj
 class Shop(Objects):
     """It keeps the last order of each writer. `find` is told what must not happen."""
 
-    def __init__(self, find: Callable[[str], None], generation: int) -> None:
+    def __init__(self, find: Callable[[str], None], has_receipts: bool, generation: int) -> None:
         super().__init__()
         self.replicated_types = [order_class(generation)]
         self.orders: dict[str, Any] = {}
         self.commands = 0
         """Those of this life."""
         self.is_slow = False
+        self._has_receipts = has_receipts
         self._find = find
+        self._receipt = _receipt_class(generation)
 
     def apply(self, command: Any) -> object:
         """Execute a command of a handle, or an order."""
@@ -59,7 +67,9 @@ class Shop(Objects):
         if order.right.name != order.meaning:
             self._find(f"the flag {order.meaning} is read as {order.right.name}")
         self.orders[order.writer] = order
-        return order
+        # A client can get only declared classes.
+        has_receipt = self._has_receipts and order.writer.startswith("node")
+        return self._receipt(order, copies=1) if has_receipt else order
 
     def snapshot(self) -> Copy:
         """The whole state."""
