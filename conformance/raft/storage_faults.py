@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import resource
 import signal
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
@@ -127,6 +126,8 @@ class FaultChecks(ABC):
     def test_the_folder_is_locked(self) -> None:
         """A second process gets an error, and does not wait."""
         self._needs("locks")
+        if not hasattr(os, "fork"):
+            raise SkipTest("this Python cannot fork a second process")
         with new_run(0) as run, self._opened(run.folder):
             child = os.fork()
             if child == 0:
@@ -207,6 +208,10 @@ def _closed(storage: WritableStorage) -> Iterator[WritableStorage]:
 
 @contextmanager
 def _files_of_at_most(size: int) -> Iterator[None]:
+    try:
+        import resource  # noqa: PLC0415  # Windows has none
+    except ImportError:
+        raise SkipTest("this Python has no `resource` to simulate a full disk") from None
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (size, before[1]))
     try:

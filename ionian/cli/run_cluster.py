@@ -15,6 +15,7 @@ from rich.text import Text
 
 from conformance.judging.describe import describe_fault
 from impl.raft import TraceLines
+from impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from impl.runtime.testing import real_run
 from impl.runtime.testing.virtual import run as virtual_run
 from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
@@ -39,6 +40,7 @@ from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live
 from model_check.behaviour.wording import counted, number
 from model_check.histories import MODELS, History, Operation, Result, check_history
+from spec.language import IonianError
 
 _MORE = 10
 """The next command suggests this many times the number of runs."""
@@ -269,6 +271,8 @@ def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str,
         raise click.UsageError(f"--nodes: --real runs at most {real_run.MOST_NODES - 1}", context)
     if plan.kills and not {"crash", "outage"} & set(plan.faults):
         raise click.UsageError("--kills needs crash or outage among --faults", context)
+    if not HAS_FOLDERS:
+        raise IonianError(f"--real: {NO_FOLDERS}, or write --virtual")
 
 
 def _check_simulated_options(

@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 
 import click
 
+from impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from model_check.behaviour.extras import install_command
 from spec.language import IonianError
 
@@ -97,9 +98,11 @@ def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
 def serve(*, local: int | None, **options: Any) -> int:
     """Serve etcd's API: locks, elections, configuration.
 
-    Without options, this is one durable member on 127.0.0.1:2379. The flags are etcd's, and so are
-    their variables, such as ETCD_NAME. See docs/serve.md.
+    Without options, this is one durable member on 127.0.0.1:2379. It takes a part of etcd's flags,
+    and their variables, such as ETCD_NAME. See docs/serve.md.
     """
+    if not HAS_FOLDERS:
+        raise IonianError(f"ionian serve cannot start: {NO_FOLDERS}")
     try:
         from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
         from ionian.serve.start import flags, process  # noqa: PLC0415  # an extra

@@ -40,9 +40,7 @@ class Folder:
         """Of the call in each thread."""
         if make:
             self.attempt("make the folder", self.calls.make_folder, self.path)
-        flags = os.O_RDONLY | os.O_DIRECTORY
-        opening = partial(self.calls.open, None, str(self.path), flags)
-        self.descriptor = self.attempt("open the folder", opening)
+        self.descriptor = self.attempt("open the folder", self.calls.open_folder, self.path)
 
     def attempt(self, what: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Call the operating system, unless an earlier call has failed."""

@@ -73,7 +73,9 @@ class Recording:
         header = json.encode({"format": "ionian", "version": 1, **members, "writes": "logged"})
         if len(header) > _HEADER_SIZE:
             raise OSError("too many nodes for one trace")
-        os.pwrite(self._file.fileno(), header.ljust(_HEADER_SIZE) + b"\n", 0)
+        self._file.seek(0)
+        self._file.write(header.ljust(_HEADER_SIZE) + b"\n")
+        self._file.seek(0, os.SEEK_END)
 
     def close(self) -> None:
         """Close the file."""

@@ -7,12 +7,20 @@ folder by now.
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
 from contextlib import suppress
 from pathlib import Path
 
 from impl.runtime.system import forks, links
+
+try:
+    import fcntl
+except ImportError:
+    HAS_FOLDERS = False  # clients and simulations need none, so the import goes on
+else:
+    HAS_FOLDERS = True
+
+NO_FOLDERS = "this Python has no `fcntl` to lock and sync a replica's folder; use Linux or WSL"
 
 _MOST_AT_ONCE = 1 << 30
 """Systems read and write less than 2 GiB in one call."""
@@ -24,6 +32,7 @@ class Files:
 
     def make_folder(self, path: Path) -> None:
         """Make a folder if it is missing, and make its name durable."""
+        _require_folders()
         if not path.parent.exists():
             self.make_folder(path.parent)
         if not path.exists():
@@ -36,6 +45,11 @@ class Files:
                 _sync(parent, data_only=False)
             finally:
                 self.close(parent)
+
+    def open_folder(self, path: Path) -> int:
+        """The descriptor of a folder."""
+        _require_folders()
+        return self.open(None, str(path), os.O_RDONLY | os.O_DIRECTORY)
 
     def open(self, folder: int | None, name: str, flags: int) -> int:
         """A descriptor. Without a folder, the name is a path."""
@@ -103,6 +117,11 @@ class Files:
         _sync(descriptor, data_only=True)
         if links.is_deleted(descriptor):
             raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")
+
+
+def _require_folders() -> None:
+    if not HAS_FOLDERS:
+        raise OSError(errno.ENOTSUP, NO_FOLDERS)
 
 
 def _sync(descriptor: int, *, data_only: bool) -> None:

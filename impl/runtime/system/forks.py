@@ -35,4 +35,5 @@ def _blank(descriptor: int) -> None:
         os.close(null)
 
 
-os.register_at_fork(after_in_child=_release_in_child)
+if hasattr(os, "register_at_fork"):  # Windows cannot fork
+    os.register_at_fork(after_in_child=_release_in_child)

@@ -24,6 +24,8 @@ class System:
 
     def uptime(self) -> float:
         """Seconds, for leases. On Linux, this clock also runs while the machine is suspended."""
+        if not hasattr(time, "clock_gettime"):  # as on Windows
+            return time.monotonic()
         return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
     def microseconds(self) -> int:

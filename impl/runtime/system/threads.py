@@ -68,7 +68,8 @@ class _Pool:
 
 
 _pool = _Pool()
-os.register_at_fork(after_in_child=_pool.__init__)  # type: ignore[misc]  # a child has no threads
+if hasattr(os, "register_at_fork"):  # Windows cannot fork
+    os.register_at_fork(after_in_child=_pool.__init__)  # type: ignore[misc]  # no thread survives
 
 
 class _Job(Struct, gc=False):

@@ -99,11 +99,14 @@ class VirtualFiles(Files):
     def make_folder(self, path: Path) -> None:
         """It is there."""
 
-    def open(self, folder: int | None, name: str, flags: int) -> int:
+    def open_folder(self, path: Path) -> int:
         """Descriptor 0 is the folder."""
         self._check()
-        if flags & os.O_DIRECTORY:
-            return 0
+        return 0
+
+    def open(self, folder: int | None, name: str, flags: int) -> int:
+        """A descriptor from 1 on."""
+        self._check()
         if flags & os.O_CREAT:
             self._change().names[name] = _File()
         if name not in self._disk.names:

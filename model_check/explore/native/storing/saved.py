@@ -32,6 +32,7 @@ import zlib
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from importlib import import_module
 from pathlib import Path
 from typing import Any, BinaryIO
 
@@ -168,6 +169,7 @@ class Checkpoints:
                 f"{self.folder} is not empty; if it has this search, go on with --resume "
                 f"{self.folder}, else name another folder"
             )
+        _require_locks()
         self.folder.mkdir(parents=True, exist_ok=True)
         self.lock = _locked(self.folder / "lock")
         try:
@@ -352,6 +354,15 @@ def _sync(folder: Path) -> None:
         opened = os.open(folder, os.O_RDONLY)
         os.fsync(opened)
         os.close(opened)
+
+
+def _require_locks() -> None:
+    try:
+        import_module("msvcrt" if sys.platform == "win32" else "fcntl")
+    except ImportError:
+        raise IonianError(
+            "this Python has no `fcntl` to lock a saved search; search without --save and --resume"
+        ) from None
 
 
 def _locked(path: Path) -> BinaryIO:
