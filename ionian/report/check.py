@@ -45,10 +45,21 @@ _MANY = 10**8
 """A search of more states than this should use wide fingerprints."""
 
 
-def console(file: IO[str] | None = None, *, stderr: bool = False) -> Console:
+def console(
+    file: IO[str] | None = None, *, stderr: bool = False, width: int | None = None
+) -> Console:
     """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
+    # In a notebook, rich would write into the cell instead of the file, and would force colours.
     return TextConsole(
-        file=file, stderr=stderr, highlight=False, markup=False, emoji=False, soft_wrap=False
+        file=file,
+        stderr=stderr,
+        width=width,
+        force_jupyter=False,
+        force_terminal=None if file is None else file.isatty(),
+        highlight=False,
+        markup=False,
+        emoji=False,
+        soft_wrap=False,
     )
 
 

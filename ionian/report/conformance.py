@@ -18,7 +18,7 @@ from conformance.making.cluster import Effect, Play, as_call
 from conformance.making.outcome import Failure
 from conformance.own_raft.runs import output_of
 from impl import paxos, raft
-from ionian.report.check import put
+from ionian.report.check import console, put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.refusal import Refusal
@@ -40,7 +40,7 @@ def text(failure: Failure) -> str:
     """The whole report of a failing run, as text."""
     file = io.StringIO()
     print_failure(
-        Console(file=file, width=120, highlight=False, markup=False, emoji=False),
+        console(file, width=120),
         failure,
         full=True,
     )
@@ -254,7 +254,7 @@ def _evidence_lines(error: Exception, width: int) -> int:
     """How many lines are printed between the events and the reason."""
     file = io.StringIO()
     if isinstance(error, RefinementViolation):
-        _print_evidence(Console(file=file, width=width), error)
+        _print_evidence(console(file, width=width), error)
     return file.getvalue().count("\n")
 
 

@@ -5,12 +5,14 @@ explorer.
 from __future__ import annotations
 
 import textwrap
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from html import escape
 
 from rich.console import Console
 from rich.text import Text
 
+from ionian.report.terminal import TextConsole
 from model_check.behaviour.lanes import Diagram, Row, for_ever
 
 _CAUSES = 3
@@ -20,10 +22,21 @@ _REASON = 18
 """The number of lines that notes, reason and verdict may need."""
 
 
+class DrawingConsole(TextConsole, ABC):
+    """A console that has a better form for lanes than lines of text."""
+
+    @abstractmethod
+    def draw_lanes(self, found: Diagram) -> None:
+        """Show the lanes after all that was printed so far."""
+
+
 def print_lanes(out: Console, found: Diagram) -> None:
     """Print one line for each step: a lane for each node, with its state if it has changed, and
     what happened.
     """
+    if isinstance(out, DrawingConsole):
+        out.draw_lanes(found)
+        return
     widths = [
         max(map(len, column)) + 2
         for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)
@@ -87,14 +100,14 @@ def readable(caption: str) -> str:
 
 def lanes_in_html(
     found: Diagram,
-    link: Callable[[int], str],
+    link: Callable[[int], str] | None,
     chosen: int | None = None,
     beside: Sequence[str] = (),
 ) -> str:
     """The lanes as an HTML table, for which `style.css` has the style.
 
-    `link` gives the address of the state after a step. `chosen` is the step that the page shows.
-    `beside` has an implementation's events, from step 1 on.
+    `link` gives the address of the state after a step; None makes no links. `chosen` is the step
+    that the page shows. `beside` has an implementation's events, from step 1 on.
     """
     elsewhere = bool(found.lanes) and any(row.acting is None for row in found.rows[1:])
     names = [*found.lanes, *(["other"] if elsewhere else [])]
@@ -109,7 +122,7 @@ def lanes_in_html(
             found,
             row,
             len(names),
-            link(row.number),
+            link(row.number) if link else "",
             row.number == chosen,
             events.get(row.number, ""),
         )
@@ -173,10 +186,10 @@ def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event
     far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
     note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
     current = ' aria-current="step"' if chosen else ""
-    what = (
-        f'{event}<a class="row" href="{escape(address)}"{current}>{escape(readable(row.caption))}'
-        f"</a>{far}{note}"
-    )
+    caption = escape(readable(row.caption))
+    if address:
+        caption = f'<a class="row" href="{escape(address)}"{current}>{caption}</a>'
+    what = f"{event}{caption}{far}{note}"
     return (
         f'<tr><th scope="row">{"↻ " * found.repeats(row)}{row.number}</th>{cells}<td '
         f'class="what">{what}</td></tr>'

@@ -63,6 +63,12 @@ class ProofResult(Judged):
         """The report."""
         return self.report
 
+    def _repr_html_(self) -> str:
+        """The report and the graph of lemmas, for the cell of a notebook."""
+        from ionian.report.notebook.proofs import proof_as_html  # noqa: PLC0415  # imports Z3
+
+        return proof_as_html(self.proof)
+
     def __repr__(self) -> str:
         """One line, which pytest shows when an assertion fails."""
         names = ", ".join(f"{found.action}/{found.lemma}" for found in self.open)

@@ -40,6 +40,7 @@ Also in this folder:
 - `evaluation.py`, `trace.py`: steps and behaviours under CPython.
 - `run.py`, `run_values.py`, `lookups.py`: a behaviour whose steps are given.
 - `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
+- `shown.py`: how `print` and a notebook find the report of a result.
 - `caveats.py`, `spec_caveats.py`: what a verdict does not cover; the part that lies in the spec.
 - `no_effect.py`, `redefined.py`, `switches.py`: what has no effect, is replaced, or is off.
 - `deadlock.py`, `edge.py`: explains a deadlock, and tells it from the edge of the scope.

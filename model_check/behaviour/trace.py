@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from model_check.behaviour.evaluation import guarded, successors
+from model_check.behaviour.shown import Shown
 from spec.language import IonianError, Protocol, Scope, State, Step
 from spec.language.errors import InternalError
 from spec.language.protocol import kind_names
@@ -72,7 +73,7 @@ class Origin:
 
 
 @dataclass(frozen=True)
-class Trace:
+class Trace(Shown):
     """A behaviour: its initial state, then steps, each with the state after it.
 
     `violates` names the violated property, if any.

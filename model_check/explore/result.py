@@ -8,6 +8,7 @@ from typing import Any
 
 from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.gate import Grounds
+from model_check.behaviour.shown import Shown
 from model_check.behaviour.verdict import Bounds, EngineResult
 from model_check.explore import search_caveats
 from model_check.explore.contract import Outcome
@@ -15,7 +16,7 @@ from spec.language import Scope
 
 
 @dataclass(kw_only=True, repr=False)
-class Result(EngineResult, Outcome):
+class Result(EngineResult, Outcome, Shown):
     """The result of a check, within `origin.scope` and `bounds`.
 
     `depth` is the number of steps from an initial state to the deepest level. `witnesses` has the

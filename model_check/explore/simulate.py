@@ -15,6 +15,7 @@ from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
 from model_check.behaviour.overflow import Attempt, despite_history
 from model_check.behaviour.refusal import no_initial_state
 from model_check.behaviour.scope_limits import searchable
+from model_check.behaviour.shown import Shown
 from model_check.behaviour.spec_caveats import unasked
 from model_check.behaviour.trace import Origin, replay_path
 from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
@@ -33,7 +34,7 @@ _SECOND_OPINION = 20_000
 
 
 @dataclass(kw_only=True, repr=False)
-class Simulation(EngineResult, Walked):
+class Simulation(EngineResult, Walked, Shown):
     """The result of random walks.
 
     They never show that a property holds, so the best verdict is 'no violation found'.

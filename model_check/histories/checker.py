@@ -15,6 +15,7 @@ from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.inputs.file import caveats_of_reading
 from model_check.behaviour.progress import verdict_is_known
+from model_check.behaviour.shown import Shown
 from model_check.behaviour.verdict import Judged
 from model_check.histories.client_order import doubts_about_order
 from model_check.histories.explain import NonLinearizable, explain, gets_as_far
@@ -62,7 +63,7 @@ class Refutation:
 
 
 @dataclass(frozen=True)
-class Result(Judged):
+class Result(Judged, Shown):
     """The verdict on a history. It is true only if the history is linearizable.
 
     Attributes:

@@ -63,7 +63,7 @@ def write_proof_graph(protocol: type[Protocol], supports: Supports, path: Path) 
     write_file(path, to_svg(proof_graph(protocol, supports)))
 
 
-def _topics(graph: Graph) -> list[str]:
+def topics_of(graph: Graph) -> list[str]:
     """The topics from top to bottom.
 
     A proof is written from the bottom up, and the protocol's own properties come first in the
@@ -75,4 +75,4 @@ def _topics(graph: Graph) -> list[str]:
 
 def to_svg(graph: Graph, links: Mapping[str, str] = MappingProxyType({})) -> str:
     """The graph as an SVG picture. `links` maps a lemma to the address that its box links to."""
-    return draw(graph, _topics(graph), links)
+    return draw(graph, topics_of(graph), links)

@@ -9,6 +9,7 @@ from typing import Any, Literal, TypeAlias
 
 from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.inputs.file import Skipped, caveats_of_reading
+from model_check.behaviour.shown import Shown
 from model_check.behaviour.trace import Trace
 from model_check.behaviour.verdict import Judged
 from model_check.traces.monitor.rules import MonitorReport
@@ -95,7 +96,7 @@ def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[Inv
 
 
 @dataclass(frozen=True)
-class Result(Judged):
+class Result(Judged, Shown):
     """The verdict on one file. It is true only if the trace is valid.
 
     Attributes:

@@ -125,7 +125,7 @@ class Source:
         if not file or file == "<stdin>":
             raise SpecError(
                 f"{thing.__qualname__} was defined in an interactive session; "
-                "write the spec in a file"
+                "write the spec in a file, and import it (in a notebook: %%writefile my_spec.py)"
             )
         return cls(file, vars(module))
 

@@ -7,6 +7,7 @@ import re
 import pytest
 
 import ionian
+import ionian.objects
 import spec.language
 from ionian.cli import reference
 from model_check.behaviour.verdict import EXIT_STATUS
@@ -44,13 +45,14 @@ def test_the_commands_write_the_keys_shown():
 
 
 def test_the_example_runs(capsys):
-    (program,) = re.findall(r"```python\n(.*?)```", API, flags=re.DOTALL)
+    program, _ = re.findall(r"```python\n(.*?)```", API, flags=re.DOTALL)
     exec(program, {})
     assert capsys.readouterr().out.count("phase_") == 12
 
 
 def test_every_name_of_ionian_is_described():
-    assert set(ionian.__all__) - set(spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
+    public = {*ionian.__all__, *ionian._RUNTIME, *ionian._OWN_RAFT, *ionian.objects.__all__}
+    assert public - set(spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
     for (call,), _ in table(API, "function"):
         name, *parameters = re.findall(r"\w+", call)
         assert set(parameters) <= set(inspect.signature(getattr(ionian, name)).parameters)

@@ -1,0 +1,77 @@
+"""The report of each public result, as text and as a cell."""
+
+from __future__ import annotations
+
+import io
+
+from rich.console import Console
+
+from ionian.report import check, histories, traces
+from ionian.report.lanes import print_lanes
+from ionian.report.notebook.cell import Cell
+from ionian.report.recording import renamed
+from model_check.behaviour.lanes import diagram
+from model_check.behaviour.shown import Shown
+from model_check.behaviour.trace import Trace
+from model_check.explore.refine import RefinementResult
+from model_check.explore.result import Result
+from model_check.explore.simulate import Simulation
+from model_check.histories.checker import Result as HistoryResult
+from model_check.traces.verdict import Result as TraceResult
+
+
+def as_text(result: Shown) -> str:
+    """What `print` shows."""
+    text = io.StringIO()
+    _print(check.console(text), result)
+    return text.getvalue().rstrip("\n")
+
+
+def as_html(result: Shown) -> str:
+    """What a cell shows."""
+    cell = Cell()
+    _print(cell, result)
+    return cell.html()
+
+
+def _print(out: Console, result: Shown) -> None:
+    match result:
+        case RefinementResult():
+            check.print_refinement(out, result, full=False, stats=False)
+        case Result():
+            check.print_result(out, result)
+        case Simulation():
+            check.print_simulation(out, result)
+        case Trace():
+            _print_run(out, result)
+        case TraceResult():
+            _print_last_steps(out, result)
+            traces.print_trace_result(out, result)
+            if result:
+                traces.print_not_covered(out)
+        case HistoryResult():
+            histories.print_result(out, result, with_coverage=True)
+        case _:
+            raise TypeError(f"{type(result).__name__} has no report")
+
+
+def _print_run(out: Console, run: Trace) -> None:
+    check.print_origin(out, run.origin)
+    check.print_trace(out, run)
+    if run.violates:
+        check.put(out, f"This run violates {run.violates}.", 0, style="bold")
+
+
+def _print_last_steps(out: Console, result: TraceResult) -> None:
+    """The steps of the spec for the last valid lines, if the check has kept them."""
+    if result.behaviour is None:
+        return
+    recording = traces.recording_of(result)
+    lanes = renamed(diagram(recording.protocol, recording.trace), recording.names)
+    if isinstance(out, Cell):
+        out.draw_lanes(lanes, recording.beside())
+    else:
+        print_lanes(out, lanes)
+    if result.left_out:
+        check.put(out, f"These logs leave out {result.left_out:,} entries that no line shows.", 0)
+    out.print()
