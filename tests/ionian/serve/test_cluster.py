@@ -62,8 +62,10 @@ def test_etcdctl(cluster):
     assert etcdctl(at, "endpoint", "health").count("is healthy") == 3
     assert etcdctl(at, "alarm", "list") == ""
     assert etcdctl(at, "defrag").count("Finished defragmenting") == 3
-    hashes = [line.split(", ")[1] for line in etcdctl(at, "endpoint", "hashkv").splitlines()]
-    assert hashes == [hashes[0]] * 3
+    for options in ((), ("--cluster", "--rev=6")):
+        lines = etcdctl(at, "endpoint", "hashkv", *options).splitlines()
+        hashes = [line.split(", ")[1] for line in lines]
+        assert hashes == [hashes[0]] * 3
     assert "UserList is not implemented" in etcdctl(at, "user", "list", status=1)
     follower = next(node for node in cluster.nodes if node is not cluster.leader())
     with Client(follower.client) as client:
