@@ -159,7 +159,9 @@ class Campaign(Judged):
         subject = self.subject
         if sizes := [str(nodes) for nodes in sorted({*MIX}) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
-        if never := [name for name, times in self.step_kinds.items() if not times]:
+        if subject.make_node:  # its spec has steps for the habits of many other Rafts
+            yield from not_covered("skipped", "snapshots", "changes of members")
+        elif never := [name for name, times in self.step_kinds.items() if not times]:
             steps = "steps" if never[1:] else "step"
             yield from not_covered("never_reached", f"the spec's {steps} {', '.join(never)}")
         if undecided := self.covered[UNDECIDED]:

@@ -103,6 +103,8 @@ class _Search:
     def __init__(self, play: Play, kind: type[Exception], runs: Runs, haste: int) -> None:
         self._cost = haste * play.make.cost
         self.found, self._kind, self._runs = [play], kind, runs
+        # Many Rafts never lead alone. That would hide why a larger cluster is stuck.
+        self._fewest = min(play.nodes, 3) if runs.make_node and kind is Stuck else 1
         self._random = Random(0)
         self._events = self._gained_at = 0
         self._brisk = {
@@ -218,7 +220,7 @@ class _Search:
             if settings != play.settings:
                 yield _Run(replace(play, settings=settings), steps)
         nodes = range(1, play.nodes + 1)
-        for gone in reversed(nodes if nodes[1:] else ()):
+        for gone in reversed(nodes if play.nodes > self._fewest else ()):
             smaller = replace(
                 play, nodes=len(nodes) - 1, settings=_settings_without(play.settings, gone)
             )
@@ -283,7 +285,9 @@ class _Search:
         random, shortest = self._random, self.found[-1]
         try:
             cluster = shortest.make(
-                random.randint(1, shortest.nodes), random.randrange(1000), **self._some_settings()
+                random.randint(self._fewest, shortest.nodes),
+                random.randrange(1000),
+                **self._some_settings(),
             )
         except Exception:  # settings that do not go together
             return None

@@ -238,6 +238,11 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         )
         if down and not any(self.role(n) == "leader" for n in up):
             wait += ". No node leads: a candidate must win without the nodes that are down"
+        if len(self.hosts) == 1:
+            wait += (
+                ". A single node is its own majority, so it must lead and commit without any "
+                "reply. If your Raft never runs alone, add --nodes 3"
+            )
         raise Stuck(wait, [host.describe() for host in up.values()])
 
     def _patience(self) -> int:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 
 from conformance.own_raft.output import output_kept
+from conformance.own_raft.watchdog import events_bounded
 
 _ends: list[ExitStack] = []
 """What ends the present run; empty outside `one_run_at_a_time`."""
@@ -18,7 +19,7 @@ def one_run_at_a_time() -> Iterator[None]:
     if _ends:
         yield
         return
-    with output_kept():
+    with output_kept(), events_bounded():
         _ends.append(ExitStack())
         try:
             yield

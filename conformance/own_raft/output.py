@@ -19,11 +19,17 @@ class _Present(local):
     """Who runs now. Another thread draws the line of progress meanwhile."""
 
     voice: Voice | None = None
+    events = 0
     is_kept = False
     is_collecting = False
 
 
 _present = _Present()
+
+
+def present_event() -> int | None:
+    """The number of the event in which a node runs now; None between events."""
+    return None if _present.voice is None else _present.events
 
 
 class Transcript(deque[str]):
@@ -42,6 +48,7 @@ class Voice:
 
     def __enter__(self) -> None:
         _present.voice = self
+        _present.events += 1
 
     def __exit__(self, *_: object) -> None:
         _present.voice = None

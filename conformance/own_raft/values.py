@@ -8,6 +8,7 @@ from __future__ import annotations
 import inspect
 import pickle
 import reprlib
+import sysconfig
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
@@ -69,6 +70,12 @@ class Moment:
     shown: Shown
     log: list[ShownEntry]
     sent: Sequence[Sent]
+
+
+def is_users(file: str) -> bool:
+    """Whether a file of a traceback belongs neither to Python nor to the harness."""
+    is_pythons = file.startswith((sysconfig.get_path("stdlib"), "<")) and "-packages" not in file
+    return not is_pythons and not shown_place(file, 0).startswith(("conformance/", "impl/host/"))
 
 
 def described(error: BaseException) -> str:

@@ -17,6 +17,7 @@ from conformance.judging.violation import RefinementViolation
 from conformance.making.cluster import Effect, Play, as_call
 from conformance.making.outcome import Failure
 from conformance.own_raft.runs import output_of
+from conformance.own_raft.values import is_users
 from impl import paxos, raft
 from ionian.report.check import console, put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
@@ -236,6 +237,8 @@ def _print_error(out: Console, error: Exception) -> None:
             for frame in traceback.extract_tb(error.__traceback__)
             if not shown_place(frame.filename, 0).startswith("conformance/")
         ]
+        while frames[1:] and not is_users(frames[0].filename):
+            del frames[0]  # how the event got to the node says nothing
         for frame in frames[-_FRAMES:]:
             put(
                 out,

@@ -104,6 +104,26 @@ def test_a_limit_of_the_harness_is_no_divergence(node, message):
         first_error(node)
 
 
+def test_a_loop_without_await_is_ended_and_named(monkeypatch):
+    async def start(self):
+        while True:
+            time.sleep(1)
+
+    monkeypatch.setattr("conformance.own_raft.watchdog.SECONDS", 0.3)
+    with pytest.raises(IonianError, match=r"test_harness.py:\d+: a node has run for"):
+        first_error(changed(start=start))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("nodes", "words"), [(1, "add --nodes 3"), (3, "were up")])
+def test_a_stuck_cluster_is_not_taken_for_a_single_node(nodes, words):
+    with pytest.raises(AssertionError) as failed:
+        assert_conforms(changed(submit=lambda self, command: None), seeds=1, nodes=nodes)
+    report = " ".join(str(failed.value).split())
+    assert words in report
+    assert ("A single node" in report) == (nodes == 1)
+
+
 class OneWay(AsyncNode):
     """small_raft.py behind an inbox that it empties from time to time."""
 
