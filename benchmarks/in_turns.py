@@ -48,11 +48,11 @@ _MISTAKES = [
     ("impl/raft/log.py", " or self.term(index) != term:", ":"),
 ]
 _REFACTORS = {
-    "a new local name": ("held", "values"),
     "a change with an empty cache": (_SORT, "held = sorted(held, reverse=True)"),
     "a change with a full cache": (_SORT, "held = sorted(held)[::-1]"),
 }
 """Two forms of that line of `quorum.py`, by what the cache holds before each."""
+_RENAME = _FILE, "held", "values"
 
 
 class Worker(subprocess.Popen[str]):
@@ -113,13 +113,19 @@ def against(checkout: Path, quick: bool) -> Iterator[str]:
             call([*git, *words.split()], folder=folder)
         old = _seconds(plain, checkout, {"PYTHONPATH": ""})
         check = partial(_seconds_after, [*plain, "--against", "HEAD"], Path(folder))
-        for title, edit in [*_REFACTORS.items()][: 1 if quick else None]:
-            new = check((_FILE, *edit), status=0)
-            yield f"--against, {title}, from start to exit: {_compared(new.elapsed, old.elapsed)}"
-            yield f"--against, {title}, processor time: {_compared(new.processor, old.processor)}"
+        for title, edit in () if quick else _REFACTORS.items():
+            yield from _rows(title, [check((_FILE, *edit), status=0)], old)
         if not quick:
-            usual = median(check(edit, status=1).elapsed for edit in _MISTAKES)
-            yield f"--against, the median mistake: {_compared(usual, old.elapsed)}"
+            check(_RENAME, status=0)  # so the cache knows the revision itself
+        yield from _rows("a new local name", [check(_RENAME, status=0)], old)
+        if not quick:
+            yield from _rows("the median mistake", [check(m, status=1) for m in _MISTAKES], old)
+
+
+def _rows(title: str, new: list[_Seconds], old: _Seconds) -> Iterator[str]:
+    elapsed, processor = median(s.elapsed for s in new), median(s.processor for s in new)
+    yield f"--against, {title}, from start to exit: {_compared(elapsed, old.elapsed)}"
+    yield f"--against, {title}, processor time: {_compared(processor, old.processor)}"
 
 
 def _seconds_after(

@@ -18,7 +18,11 @@ installed command needs it.
 """
 
 import sys
+import time
 
 from conformance.former_names import FormerNames
+
+IMPORTED_AT = time.time()
+"""A file that was saved later may differ from the code that this process runs."""
 
 sys.meta_path.append(FormerNames())

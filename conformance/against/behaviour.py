@@ -147,6 +147,7 @@ class _WithTwins(ScriptedCluster):
         self._enter: Callable[[Event], None] = super()._handle
         if self._recording is not None:
             self._recording.note_outside()
+            vars(self)["checker_class"] = partial(self._recording.make_judge, self.checker_class)
         super().__init__(nodes, seed, **settings)
         if self._recording is not None:
             self._recording.begin(self.hosts, self.play(), is_simulated=False)
@@ -211,6 +212,7 @@ class _WatchedRuns(Runs):
         machine = partial(Sessions, OBJECTS[self.workload.object])
         recording = behaviour.recording
         if recording is not None:
+            recording.make_judge(self.cluster.checker_class, hosts)  # only to see what it calls
             recording.begin(hosts, play(), is_simulated=True)
             for host in hosts.values():
                 host.observer = partial(_observe_after, recording, host.observer)

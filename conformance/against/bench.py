@@ -21,6 +21,7 @@ from conformance.against.probes import Probes
 from conformance.against.tapes.cache import Cache
 from conformance.against.tapes.recording import Recording
 from conformance.against.tapes.replay import Replay
+from conformance.against.tapes.shared import Shared
 from conformance.against.tapes.tape import Extent, Marks, Tape
 from conformance.against.versions import Versions
 from conformance.making.limits import numbers_of_limits
@@ -80,11 +81,15 @@ class Bench:
         self._behaviour = Behaviour(versions.old_code, self.probes)
         self._watched = self._behaviour.watching(self._runs)
         self._distance = cache(self._measure)
-        self.runs_its_files = versions.new_probes.is_complete()
-        """False if something has replaced a function. No tape speaks of such code."""
+        self.runs_its_files = (
+            versions.new_probes.is_complete() and not versions.imports_other_code()
+        )
+        """False if a function was replaced, or comes from elsewhere. No tape speaks of those."""
+        self._shared = Shared(versions.modules)
         judge = [(f, hashlib.sha256(text).digest()) for f, text in versions.judge.items()]
         limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
-        self.key = self._runs.name, sys.version, sys.flags.optimize, judge, limits
+        loaded = self._shared.constants, versions.saved_late()
+        self.key = self._runs.name, sys.version, sys.flags.optimize, judge, limits, loaded
         self.cache = Cache(self.key)
         self.cache.keep(self._new, versions.new_digests)
 
@@ -105,8 +110,10 @@ class Bench:
         behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
         recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
         planned = [*self._watched.plan(run.seed, run.nodes)][run.position]
+        self._shared.empty_caches()
         outcome = found.outcome = self._watched.make(planned)
         found.differing = behaviour.differing
+        self.runs_its_files &= not self._shared.has_changed()
         # A change of behaviour is often undone, and the earlier tape then fits again.
         if outcome.failure is None and self.runs_its_files and not (has_tape and found.differing):
             script = recording.finish()
@@ -152,14 +159,16 @@ class Bench:
         return _marks(names, places) | changed if names else 0
 
     def _replays_alike(self, tape: Tape, changed: Marks) -> bool:
+        self._shared.empty_caches()
         with self._behaviour.probed():
             try:
                 script = pickle.loads(zlib.decompress(tape.script))
                 replay = Replay(script, self._runs, self._behaviour, self._versions.modules)
                 # A script may touch a node between its events.
-                return replay.is_alike(_ALL if tape.outcome.covered[SCRIPTED] else changed)
+                is_alike = replay.is_alike(_ALL if tape.outcome.covered[SCRIPTED] else changed)
             except Exception:  # if the new code has raised it, the fresh run reports it
                 return False
+        return is_alike and not self._shared.has_changed()
 
     def _measure(self, version: str) -> _Distance | None:
         then, versions = self.cache.find(version, Digests), self._versions

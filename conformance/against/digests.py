@@ -9,9 +9,10 @@ import ast
 import hashlib
 import re
 import symtable
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 
 from conformance.against.statements import Version, module_of
 
@@ -86,29 +87,53 @@ def digests_of(version: Version) -> Digests:
     """Read a version."""
     parts: dict[str, Part] = {}
     outline = []
-    modules = {module_of(file) for file in version.trees}
+    modules = frozenset(map(module_of, version.trees))
     for file in sorted(version.trees):
-        tree = plain_tree(version.files[file])
-        functions = functions_in(tree, f"{file}:")
-        names = list(functions.values())
-        taken: set[ast.stmt] = set()
-        for function, name in functions.items():
-            if names.count(name) > 1 or _outlasts_its_call(function):
-                continue
-            parts[name] = _part(ast.unparse(function))
-            function.body = [ast.Pass()]
-            if not _head_matters(function):
-                taken.add(function)
-        for node in [] if file.endswith("__init__.py") else tree.body:
-            imports = {f"{file}:{name}": source for name, source in _imports(node, modules)}
-            if imports and parts.keys().isdisjoint(imports):
-                parts |= {name: Part(source, is_import=True) for name, source in imports.items()}
-                taken.add(node)
-        for owner in ast.walk(tree):
-            if isinstance(owner, ast.Module | ast.ClassDef):
-                owner.body = [node for node in owner.body if node not in taken]
-        outline += [digest_of(file), ast.unparse(tree)]
+        rest, own = _read(file, version.files[file], modules)
+        outline += [digest_of(file), rest]
+        parts |= own
     return Digests(_part("\n".join(outline)), parts)
+
+
+@cache
+def _read(file: str, source: bytes, modules: frozenset[str]) -> tuple[str, dict[str, Part]]:
+    """The outline of a file, and its parts. Two versions share most files."""
+    tree = plain_tree(source)
+    # If a name is bound twice, the order matters, and only the outline shows the order.
+    bindings = Counter(_bound_in(tree, f"{file}:"))
+    parts: dict[str, Part] = {}
+    taken: set[ast.stmt] = set()
+    for function, name in functions_in(tree, f"{file}:").items():
+        if bindings[name] > 1 or bindings[f"{file}:*"] or _outlasts_its_call(function):
+            continue
+        parts[name] = _part(ast.unparse(function))
+        function.body = [ast.Pass()]
+        if not _head_matters(function):
+            taken.add(function)
+    for node in [] if file.endswith("__init__.py") or bindings[f"{file}:*"] else tree.body:
+        imports = {f"{file}:{name}": origin for name, origin in _imports(node, modules)}
+        if imports and all(bindings[name] == 1 for name in imports):
+            parts |= {name: Part(origin, is_import=True) for name, origin in imports.items()}
+            taken.add(node)
+    for owner in ast.walk(tree):
+        if isinstance(owner, ast.Module | ast.ClassDef):
+            owner.body = [node for node in owner.body if node not in taken]
+    return ast.unparse(tree), parts
+
+
+def _bound_in(owner: ast.AST, prefix: str) -> Iterator[str]:
+    """Each binding of a name outside the functions."""
+    for node in ast.iter_child_nodes(owner):
+        match node:
+            case ast.FunctionDef(name=name) | ast.Name(id=name, ctx=ast.Store() | ast.Del()):
+                yield prefix + name
+            case ast.alias():
+                yield prefix + (node.asname or node.name)
+            case ast.ClassDef():
+                yield prefix + node.name
+                yield from _bound_in(node, f"{prefix}{node.name}.")
+            case _:
+                yield from _bound_in(node, prefix)
 
 
 def _part(text: str) -> Part:
@@ -122,8 +147,12 @@ def _outlasts_its_call(function: ast.FunctionDef) -> bool:
     return (
         any(isinstance(node, ast.FunctionDef | ast.ClassDef | ast.Global) for node in inner)
         or any(isinstance(node, ast.Lambda) and node not in keys for node in inner)
-        or not {*map(ast.unparse, function.decorator_list)} <= _PLAIN_DECORATORS
+        or _is_wrapped(function)
     )
+
+
+def _is_wrapped(function: ast.FunctionDef) -> bool:
+    return not {*map(ast.unparse, function.decorator_list)} <= _PLAIN_DECORATORS
 
 
 def _head_matters(function: ast.FunctionDef) -> bool:
@@ -133,7 +162,7 @@ def _head_matters(function: ast.FunctionDef) -> bool:
     return is_special or not all(isinstance(value, ast.Constant) for value in defaults)
 
 
-def _imports(node: ast.stmt, modules: set[str]) -> Iterator[tuple[str, str]]:
+def _imports(node: ast.stmt, modules: frozenset[str]) -> Iterator[tuple[str, str]]:
     """The names of a plain import, each with its source."""
     if not isinstance(node, ast.Import | ast.ImportFrom):
         return
@@ -147,10 +176,12 @@ def plain_tree(source: bytes) -> ast.Module:
     """A syntax tree without docstrings and types of functions. Local variables are numbered."""
     tree = ast.parse(source)
     for node in ast.walk(tree):
-        if isinstance(node, ast.arg):
-            node.annotation = None
-        elif isinstance(node, ast.FunctionDef):
+        # A decorator may read types, as `singledispatch` and the actions of a spec do.
+        if isinstance(node, ast.FunctionDef) and not _is_wrapped(node):
             node.returns = None
+            for argument in ast.iter_child_nodes(node.args):
+                if isinstance(argument, ast.arg):
+                    argument.annotation = None
         if isinstance(body := getattr(node, "body", None), list):
             body[:] = [inner for inner in body if not _is_text(inner)] or [ast.Pass()]
     for function in functions_in(tree, ""):

@@ -56,8 +56,11 @@ class Ladder:
         differs = self._must_be_same and self.behaviour.differing > 0
         return differs or self._campaign.failure is not None or self.proof.status is Status.REFUTED
 
-    def climb(self, seeds: Iterable[int], progress: Progress) -> None:
-        """Raises KeyboardInterrupt, and then keeps the results so far."""
+    def climb(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
+        """Raises KeyboardInterrupt, and then keeps the results so far.
+
+        With `may_skip`, no run is made for edits that leave the syntax trees the same.
+        """
         self._progress, versions = progress, self._versions
         runs = []
         for seed in seeds:
@@ -68,7 +71,7 @@ class Ladder:
         with ExitStack() as stack:
             stack.callback(self._bench.cache.trim)
             # Without any edit, the user asks about the revision itself.
-            if versions.edited_files and not changed and self._bench.runs_its_files:
+            if may_skip and versions.edited_files and not changed and self._bench.runs_its_files:
                 self._recall(runs)
                 return
             crew = Crew(versions, self._bench)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import ast
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict
 
+from conformance.against import ladder
 from conformance.against.behaviour import HASTE
-from conformance.against.ladder import Ladder, Progress
+from conformance.against.ladder import Ladder, Rung
 from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap, Reach, reach_of
 from conformance.against.revision import read_revision, read_working_tree
@@ -19,6 +21,7 @@ from model_check.behaviour.verdict import Judged
 from model_check.behaviour.wording import counted
 from spec.language import IonianError
 
+PROOF_NODES = ladder.PROOF_NODES
 LEFT_OUT_OF_PROOF = "the proof leaves out"
 OTHER_FILES = "not covered: changes in"
 
@@ -53,10 +56,24 @@ class Refactor(Judged):
 
     # --- Checking
 
-    def go(self, seeds: Iterable[int], progress: Progress) -> None:
-        """Climb the ladder. Ctrl-C ends it, with the results so far."""
+    def go(
+        self,
+        seeds: Iterable[int],
+        progress: Callable[[Campaign | Proof], None],
+        on_rung: Callable[[Rung], None] = lambda _: None,
+        *,
+        may_skip: bool = False,
+    ) -> None:
+        """Climb the ladder. Ctrl-C ends it, with the results so far.
+
+        Only `may_skip` allows the verdict `unchanged`, which earlier programs do not know.
+        """
+
+        def report(now: Campaign | Proof | Rung) -> None:
+            return on_rung(now) if isinstance(now, Rung) else progress(now)
+
         try:
-            self.ladder.climb(seeds, progress)
+            self.ladder.climb(seeds, report, may_skip=may_skip)
             self._shorten()
         except KeyboardInterrupt:
             self.campaign.stopped = "interrupted"
@@ -87,8 +104,13 @@ class Refactor(Judged):
 
     @property
     def changed_files(self) -> list[str]:
-        """The files of this implementation whose syntax trees differ."""
-        return [file for file in self._versions.changed_files if self._versions.is_own(file)]
+        """The files of this implementation that differ in more than comments and layout."""
+        edited = self._versions.edited_files
+        old, new = (
+            {file: ast.dump(tree) for file, tree in version.trees.items() if file in edited}
+            for version in (self._versions.old, self._versions.new)
+        )
+        return [file for file in edited if old.get(file) != new.get(file)]
 
     @property
     def other_files(self) -> list[str]:

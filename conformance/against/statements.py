@@ -6,6 +6,7 @@ import ast
 import copy
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from conformance.against.revision import Files
 from spec.language import IonianError
@@ -76,15 +77,20 @@ class Version:
             if file not in self.trees:
                 self.trees[file] = _parse(files[file], file, label)
                 due += _imported_files(self.trees[file], files)
-        self.functions: list[Function] = []
+        self._functions: list[Function] = []
+
+    @cached_property
+    def functions(self) -> list[Function]:
+        """With the bodies of modules and classes."""
         for file, tree in sorted(self.trees.items()):
             self._add_function(file, "", tree, tree.body, "")
+        return self._functions
 
     def _add_function(
         self, file: str, name: str, node: ast.AST, body: list[ast.stmt], opening: str
     ) -> None:
         function = Function(file, name, node)
-        self.functions.append(function)
+        self._functions.append(function)
         self._add_block(function, body, None, "", opening)
 
     def _add_block(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
+from functools import cached_property
 from itertools import product
 from typing import Any, TypeVar
 
@@ -56,11 +57,12 @@ class OldCode:
         self.events[Advance] = Advance
         self._simulated = copy.module("impl.simulation.cluster").Cluster
         self._quorums = copy.module("impl.paxos.quorums")
-        self.limits = self._match_limits(package)
-        """For each name of a new limit: that of the old one, if both can be made small alike."""
+        self._new_package = package
 
-    def _match_limits(self, package: str) -> dict[str, str]:
-        olds, news = numbers_of_limits(self.package.__name__), numbers_of_limits(package)
+    @cached_property
+    def limits(self) -> dict[str, str]:
+        """For each name of a new limit: that of the old one, if both can be made small alike."""
+        olds, news = numbers_of_limits(self.package.__name__), numbers_of_limits(self._new_package)
         shared = {name for old in olds for name in old.constants}
         shared &= {self.old_name(name) for new in news for name in new.constants}
         found: dict[str, str] = {}

@@ -5,10 +5,12 @@ from __future__ import annotations
 import ast
 import re
 import sys
+from contextlib import suppress
 from functools import cached_property
 from importlib import import_module
 from pathlib import Path
 
+from conformance import IMPORTED_AT
 from conformance.against.changes import Changes
 from conformance.against.digests import digests_of, functions_in, plain_tree
 from conformance.against.loading import Copy
@@ -39,7 +41,9 @@ class Versions:
         self.old_digests, self.new_digests = digests_of(self.old), digests_of(self.new)
         self.are_alike = self.old_digests.whole == self.new_digests.whole
         refusals = [error.__name__ for error in runs.cluster.refusals]
-        self.changes = Changes(self.new if self.are_alike else self.old, self.new, refusals)
+        nothing = Version({}, package, "")
+        old, new = (nothing, nothing) if self.are_alike else (self.old, self.new)
+        self.changes = Changes(old, new, refusals)
         self.modules = tuple(sorted(map(module_of, self.new.trees)))
         self.new_probes = self._probe_new_code()
         self.at_import = int.from_bytes(self.new_probes.marks, "little")
@@ -104,6 +108,25 @@ class Versions:
             return False
         return ast.dump(old) == ast.dump(new)
 
+    def saved_late(self) -> dict[str, float]:
+        """The files that were saved after this process began its imports, and when."""
+        found = {}
+        for file in (*sorted(self.new.trees), *self.judge):
+            package, _, rest = file.partition("/")
+            with suppress(OSError):
+                found[file] = Path(import_module(package).__path__[0], rest).stat().st_mtime
+        return {file: saved for file, saved in found.items() if saved > IMPORTED_AT}
+
+    def imports_other_code(self) -> bool:
+        """Whether the new version imports a module whose changes no digest shows."""
+        modules = []
+        for node in (node for tree in self.new.trees.values() for node in ast.walk(tree)):
+            if isinstance(node, ast.Import):
+                modules += [alias.name for alias in node.names]
+            elif isinstance(node, ast.ImportFrom) and not node.level:
+                modules.append(node.module or "")
+        return not {m.partition(".")[0] for m in modules} <= {*_JUDGE, *sys.stdlib_module_names}
+
     def is_on_disk(self) -> bool:
         """Whether the working tree still has the new version."""
         return read_working_tree(root()) == self.new.files
@@ -130,6 +153,6 @@ class Versions:
 
     def judge_reads(self, name: str) -> bool:
         """Whether the code around the nodes may use an attribute or a function of this name."""
-        use = re.compile(rb'[."]%s\b' % name.encode())
+        use = re.compile(rb"""[."']%s\b""" % name.encode())
         around = [text for f, text in self.judge.items() if f.startswith(("conformance", "impl"))]
         return any(map(use.search, around))

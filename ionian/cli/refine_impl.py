@@ -5,6 +5,7 @@ seeded runs.
 from __future__ import annotations
 
 import gc
+import sys
 from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
@@ -163,7 +164,10 @@ def refine_impl(
     if against is not None:
         from ionian.report.refactor import Context, check_refactor, print_refactor  # noqa: PLC0415  # the plain command needs no solver
 
-        refactor = check_refactor(campaign, against, same, chosen, partial(_progress, seeds))
+        # A program that reads the result may expect CONFORMS, so only a person gets UNCHANGED.
+        is_for_person = json_file is None and sys.stdout.isatty()
+        line = partial(_progress, seeds)
+        refactor = check_refactor(campaign, against, same, chosen, line, may_skip=is_for_person)
     else:
         with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
             campaign.go(chosen)

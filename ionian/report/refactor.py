@@ -48,6 +48,8 @@ def check_refactor(
     must_be_same: bool,
     seeds: Iterable[int],
     progress_of_runs: Callable[[Campaign], Text],
+    *,
+    may_skip: bool = False,
 ) -> Refactor:
     """Make the check, and print each rung as it ends."""
 
@@ -56,16 +58,13 @@ def check_refactor(
             return progress_of_runs(now)
         return Text(f"the runs are done; {now.proved} of {now.obligations} obligations are proved")
 
-    def report(now: Campaign | Proof | Rung) -> None:
-        if isinstance(now, Rung):
-            put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
-        else:
-            progress(now)
+    def report(now: Rung) -> None:
+        put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
 
     err = console(stderr=True)
     with live(err, line, "reading both versions") as progress:
         refactor = Refactor(campaign, revision, must_be_same=must_be_same)
-        refactor.go(seeds, report)
+        refactor.go(seeds, progress, report, may_skip=may_skip)
     return refactor
 
 

@@ -9,5 +9,6 @@ or the run called them. With the same judge, other code makes the same run in tw
 2. It has entered them only within events, and each such event leaves the same host again
    (`replay.py`). By induction, the judge then reads the same, and the run takes the same turns.
 
+Both cases need code that keeps nothing outside its hosts, which `shared.py` checks after each run.
 Any doubt leads to a fresh run, which `recording.py` records. `cache.py` keeps the files.
 """

@@ -51,9 +51,13 @@ class Recording:
         """All functions since the last event were called by the judge or by the run."""
         self.outside |= self._take_marks()
 
+    def make_judge(self, make: Callable[[Mapping[int, Host]], T], hosts: Mapping[int, Host]) -> T:
+        """A replay repeats the start of the hosts, but not the judge's first look at them."""
+        self.inside |= self._take_marks()
+        return make(hosts)
+
     def begin(self, hosts: Mapping[int, Host], play: Play, *, is_simulated: bool) -> None:
         """The hosts have started. A run with several clusters cannot be replayed."""
-        self.inside |= self._take_marks()
         self._clusters += 1
         self._script = None
         if self._clusters == 1:
@@ -116,7 +120,7 @@ class Recording:
         if self._script is None:
             return b""
         try:
-            self._script.last = self._states.of_all()
+            self._script.last = self._states.of_all(self._sent)
             return zlib.compress(pickle.dumps(self._script), 1)
         except _UNPICKLABLE:
             return b""

@@ -65,7 +65,7 @@ class Replay:
                     self._make(call)
             else:
                 self._make(call)
-        return self._is_alike and self._states.of_all() == self._script.last
+        return self._is_alike and self._states.of_all(self._sent) == self._script.last
 
     def _make(self, call: Call) -> None:
         event = call.kind(*call.arguments)

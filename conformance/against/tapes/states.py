@@ -12,7 +12,7 @@ import pickle
 import sys
 import zlib
 from collections import deque
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import EnumType
 from functools import cache, partial
 from operator import attrgetter, itemgetter
@@ -60,9 +60,12 @@ class States:
         served = host.completed[self._applied :], host.answered[self._answered :]
         return self._checksum(event.host, (event, error, served))
 
-    def of_all(self) -> int:
-        """The checksum of all hosts, with their settings and their random numbers."""
-        found = []
+    def of_all(self, sent: Sequence[object] = ()) -> int:
+        """The checksum of all hosts, with their settings and their random numbers.
+
+        It includes the messages so far, because a node may change a list that it has sent.
+        """
+        found = [self._checksum(min(self._hosts), sent)] if sent else []
         for n, host in self._hosts.items():
             owners = [getattr(given, "__self__", given) for given in _given(host)]
             drawn = [owner.getstate() for owner in owners if isinstance(owner, Random)]

@@ -66,6 +66,13 @@ class Repository:
         lines = (self.folder / file).read_text().splitlines()
         return next(number for number, line in enumerate(lines, 1) if text in line)
 
+    def in_a_terminal(self, words: str) -> str:
+        """What a short command shows to a person. It must succeed."""
+        command, (ours, theirs) = [sys.executable, "-m", "ionian", *words.split()], os.openpty()
+        with open(ours, "rb", buffering=0) as screen, open(theirs, "wb") as out:
+            subprocess.run(command, cwd=self.folder, env=self.environment, stdout=out, check=True)
+            return screen.read(4096).decode()
+
     def ionian(self, words: str) -> Printed:
         command = [sys.executable, "-m", "ionian", *words.split()]
         done = subprocess.run(

@@ -64,8 +64,7 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
         return found.status, result["verdict"], {*result["against"]["settled"]}
 
     repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
-    assert check() == (0, "unchanged", set())
-    repository.commit()
+    assert "UNCHANGED" in repository.in_a_terminal(PAXOS)
     assert check() == (0, "conforms", {"fresh"})
     repository.edit(PROPOSER, "a comment", "another comment")
     assert check() == (0, "conforms", {"kept"})
@@ -75,12 +74,13 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
     repository.edit(host, "    _helper()", "    return")
     assert check()[:2] == (1, "diverges")
     repository.commit()
-    assert check()[:2] == (1, "diverges")
+    repository.edit(PROPOSER, "another comment", "a third comment")
+    assert "DIVERGES" in repository.ionian(PAXOS).text
 
 
 def test_watch_answers_each_save(repository):
     repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
-    command = [sys.executable, "-m", "ionian", *PAXOS.split(), "--watch"]
+    command = [sys.executable, "-m", "ionian", *PAXOS.split(), "--nodes=1", "--watch"]
     pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
     with subprocess.Popen(command, cwd=repository.folder, env=repository.environment, **pipes) as p:
 

@@ -22,6 +22,13 @@ class Node(Base):
 def count(node):
     return floor(node.size())
 
+@show.register
+def number(n: int):
+    return n
+
+from cmath import exp
+def exp(n): pass
+
 def rule():
     return lambda n: n > 1
 """
@@ -57,6 +64,10 @@ def affected(*edits):
         (("def count", "@cache\ndef count"), None),
         (("LIMIT = 3", "LIMIT = 4"), None),
         (("extra=[]", "extra=[1]"), None),
+        (("n: int", "n: str"), None),
+        (("from cmath import exp\n", "", "def rule", "from cmath import exp\ndef rule"), None),
+        (("class Base:", "class Base:\n    most = 1"), None),
+        (("Node(Base)", "Node"), None),
         (("n > 1", "n > 2"), None),
     ],
 )

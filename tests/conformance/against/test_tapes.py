@@ -1,10 +1,13 @@
 """A replay is faithful, and sees what no output shows. The cache only ever costs time."""
 
+import ast
 import os
 import pickle
+import sys
 import zlib
 from contextlib import nullcontext
 from functools import cache
+from types import ModuleType
 
 import pytest
 
@@ -14,10 +17,12 @@ from conformance.against.crew import Crew
 from conformance.against.revision import Revision, read_working_tree
 from conformance.against.tapes.cache import Cache
 from conformance.against.tapes.replay import Replay
+from conformance.against.tapes.shared import Shared
 from conformance.against.tapes.states import States
 from conformance.against.tapes.tape import Tape
 from conformance.against.versions import Versions, root
 from conformance.campaign import IMPLEMENTATIONS
+from impl.raft import Entries
 from tests.conformance.planting import Replacement, setting
 
 
@@ -70,6 +75,65 @@ def test_a_checksum_sees_shared_lists_and_drawn_numbers():
     found.append(states.of_all())
     hosts[1]._random(2)
     assert len({*found, states.of_all()}) == 3
+
+
+def test_a_checksum_sees_a_message_that_changes_on_its_way():
+    states = States(IMPLEMENTATIONS["raft"].cluster(3).hosts, versions_of("raft").modules)
+    sent = [Entries(1, [1], [b"a"])]
+    before = states.of_all(sent)
+    sent[0].commands.clear()
+    assert states.of_all(sent) != before
+
+
+SHARING = """
+import functools
+SEEN = []
+class Node:
+    def vote(self, votes=set()): votes.add(1)
+NOBODY = Node()
+@functools.cache
+def cached(): pass
+"""
+
+
+@pytest.mark.parametrize(
+    "change", ["SEEN.append(1)", "Node.last = 1", "Node().vote()", "NOBODY.term = 1", "LAST = 1"]
+)
+def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
+    module = ModuleType("impl.sharing")
+    monkeypatch.setitem(sys.modules, module.__name__, module)
+    exec(SHARING, vars(module))
+    shared = Shared((module.__name__,))
+    module.cached()
+    shared.empty_caches()
+    assert (shared.has_changed(), module.cached.cache_info().currsize) == (False, 0)
+    exec(change, vars(module))
+    assert shared.has_changed()
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [("impl.raft.log.MAX_BATCH_ENTRIES", 7), ("conformance.against.versions.IMPORTED_AT", 0)],
+)
+def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, value, monkeypatch):
+    versions, run = versions_of("raft"), RunName(2, 3, 0)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(name, value)
+        Bench(versions).settle(run, afresh=True)
+    assert Bench(versions).recall(run).way is Way.UNKNOWN
+
+
+def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
+    versions, run = versions_of("paxos"), RunName(2, 3, 0)
+    Bench(versions).settle(run, afresh=True)
+    assert Bench(versions).recall(run).way is Way.KEPT
+    for files, file, content in [
+        (versions.judge, "spec/paxos.py", b""),
+        (versions.new.trees, "impl/paxos/ballot.py", ast.parse("from helpers import majority")),
+    ]:
+        with monkeypatch.context() as changed:
+            changed.setitem(files, file, content)
+            assert Bench(versions).recall(run).way is Way.UNKNOWN
 
 
 def test_no_tape_speaks_for_a_replaced_function():
