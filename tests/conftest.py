@@ -13,7 +13,7 @@ from hypothesis import settings
 
 sys.path.insert(0, str(Path(__file__).parent))
 from spec_files import load
-from tiers import knows_the_inside, may_depend_on_the_inside
+from tiers import knows_the_inside, looks_inside, may_depend_on_the_inside
 
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
@@ -45,7 +45,8 @@ def pytest_ignore_collect(collection_path, config):
 
 
 def pytest_itemcollected(item):
-    if may_depend_on_the_inside(item.path, "monkeypatch" in item.fixturenames):
+    patches = "monkeypatch" in item.fixturenames
+    if may_depend_on_the_inside(item.path, patches) or looks_inside(item.path, item.function):
         item.add_marker("slow")
 
 

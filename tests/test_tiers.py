@@ -1,7 +1,7 @@
 """The tests bear a refactor of a core."""
 
 from tests.conformance.quoting import requoted
-from tests.tiers import ROOT, knows_the_inside, may_depend_on_the_inside
+from tests.tiers import ROOT, knows_the_inside, looks_inside, may_depend_on_the_inside
 
 
 def test_tests_that_plant_mistakes_are_not_in_the_first_tier():
@@ -11,6 +11,17 @@ def test_tests_that_plant_mistakes_are_not_in_the_first_tier():
     assert may_depend_on_the_inside(safety, patches=True)
     assert not may_depend_on_the_inside(safety, patches=False)
     assert not knows_the_inside(ROOT / "tests/impl/raft/test_elections.py")
+
+
+def test_nor_are_those_that_use_a_name_which_no_release_has_promised(tmp_path):
+    for name, is_inner in [("Raft", False), ("election", True), ("(\n  Role,\n  LIMIT\n)", True)]:
+        file = tmp_path / f"test_{len(name)}.py"
+        file.write_text(f"from impl.raft import {name}\n")
+        assert knows_the_inside(file) == is_inner
+    replication = ROOT / "tests/impl/raft/test_replication.py"
+    assert not knows_the_inside(replication)
+    assert looks_inside(replication, lambda node: node.progress[2].flow)
+    assert not looks_inside(replication, lambda node: node.log.last_index)
 
 
 def test_a_quotation_follows_new_names_and_comments():

@@ -1,9 +1,13 @@
 """Keeps the tests that know the inside of a core out of the first tier.
 
 A correct refactor of a core must pass a plain `pytest`. A test that plants a mistake cannot promise
-that, because it names a function or quotes a line. Nor can a test of a page that shows the code.
+that, because it names a function or quotes a line. Nor can a test of a page that shows the code,
+or one that uses a name that no release has promised. The rules here never read a core, so they
+choose the same tests after a refactor.
 """
 
+import inspect
+import json
 import re
 from functools import cache
 from pathlib import Path
@@ -22,6 +26,31 @@ _INSIDERS = (
 _CORE = r"(?:raft|paxos|multi_paxos)\b"
 _USES_A_CORE = re.compile(rf'^from impl(?:\.| import .*\b){_CORE}|"impl\.{_CORE}', re.MULTILINE)
 _HELPERS = re.compile(r"^from (tests[\w.]*) import (.*)", re.MULTILINE)
+_IMPORTS = re.compile(rf"^from impl\.({_CORE})([\w.]*) import (\([^)]*|[^#\n]*)", re.MULTILINE)
+_LOOKS_INSIDE = re.compile(
+    r"\._[A-Za-z]|\.progress\[|\.followers\b|\.read_lease\.|\.voters\.\w"
+    r"|\.log\.(?!first_index|last_index|last_term|entries)"  # the checker needs these four
+)
+_IMPORTS_LATE = re.compile(rf"^ +from (impl\.{_CORE}\.|tests\.conformance)", re.MULTILINE)
+
+
+@cache
+def _released(core):
+    records = [json.loads(file.read_bytes()) for file in ROOT.glob("tests/released/*.json")]
+    names = [name for record in records for name in record["names"]]
+    return {name.partition(":")[2] for name in names if name.startswith(f"impl.{core}")}
+
+
+@cache
+def _inner_imports(file):
+    """A package exports only classes that users get, and messages are part of the formats."""
+    found = []
+    for core, module, names in _IMPORTS.findall(_text(file)):
+        for name in re.findall(r"(\w+)(?: as \w+)?", names):
+            is_exported = module in ("", ".messages") and re.match("[A-Z][a-z]|messages", name)
+            if not is_exported and name not in _released(core):
+                found.append(name)
+    return found
 
 
 @cache
@@ -33,7 +62,7 @@ def knows_the_inside(file, seen=()):
     """Whether a file is one of those, or imports one. After a refactor, its import may fail."""
     if file in seen or not _text(file):
         return False
-    if file.as_posix().endswith(_INSIDERS):
+    if file.as_posix().endswith(_INSIDERS) or _inner_imports(file):
         return True
     return any(knows_the_inside(helper, (*seen, file)) for helper in _helpers(file))
 
@@ -51,3 +80,11 @@ def _helpers(file):
 def may_depend_on_the_inside(file, patches):
     """The same for one test of a file. One that patches something may patch a core."""
     return knows_the_inside(file) or (patches and _USES_A_CORE.search(_text(file)) is not None)
+
+
+@cache
+def looks_inside(file, test):
+    """Whether the function of a test reads a private name, or a part of a node."""
+    is_near = _USES_A_CORE.search(_text(file)) or re.search(f"impl/{_CORE}", file.as_posix())
+    rules = [_IMPORTS_LATE, _LOOKS_INSIDE] if is_near else [_IMPORTS_LATE]
+    return any(rule.search(_text(file)) and rule.search(inspect.getsource(test)) for rule in rules)

@@ -173,7 +173,7 @@ class ReadsARunToTheEnd(FileStorage):
         (SkipsASnapshotOfAnEarlierTerm, "append restore"),
         (TakesZerosForPadding, "append"),
         (KeepsOneLineOfASnapshot, "append compact"),
-        (LendsItsOwnColumns, "append append"),
+        pytest.param(LendsItsOwnColumns, "append append", marks=pytest.mark.slow),  # private fields
         (WritesSnapshotsLast, "append restore append"),
         (ReadsARunToTheEnd, "append"),
     ],

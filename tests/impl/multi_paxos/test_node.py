@@ -40,7 +40,6 @@ from impl.multi_paxos import (
     weighted,
 )
 from impl.multi_paxos import messages as inside
-from impl.paxos import checks
 from tests.impl.multi_paxos.log_network import pieces, settle, well
 from tests.impl.multi_paxos.nodes import (
     FIRST,
@@ -506,6 +505,8 @@ def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
 def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refuse(
     message: Any,
 ) -> None:
+    from impl.paxos import checks
+
     if inside._is_plain(message):
         checks.check(message, inside._RULES)
         assert inside._consistency(message) is None

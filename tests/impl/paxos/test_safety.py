@@ -18,6 +18,7 @@ from paxos_network import Network, Unsafe
 from impl.paxos import (
     Acceptor,
     AcceptorState,
+    Config,
     Learner,
     MessageError,
     Phase,
@@ -27,7 +28,6 @@ from impl.paxos import (
     explicit,
     weighted,
 )
-from impl.paxos import config as paxos_config
 from impl.paxos.messages import Accept, Accepted, Message, Prepare
 
 EVENTS = 400
@@ -196,9 +196,7 @@ def test_any_quorum_system_will_do(quorums: Callable[..., bool]) -> None:
         network = Network(seed)
         for host in network.hosts.values():
             c = host.config
-            host.config = paxos_config.Config(
-                c.id, c.proposers, c.acceptors, c.learners, quorums, 3, 4
-            )
+            host.config = Config(c.id, c.proposers, c.acceptors, c.learners, quorums, 3, 4)
             host.restart()
         network.trouble = False
         for _ in range(5000):

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import HardState, Role
+from impl.raft import Entries, HardState, Role
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
-from impl.raft.replication import NO_ENTRIES
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 
@@ -17,7 +16,7 @@ def request(term, sender=2, last_index=0, last_term=0, pre_vote=False, transfer=
 
 
 def heartbeat(term, sender=2):
-    return AppendEntries(term, sender, 1, 0, 0, NO_ENTRIES, 0, 0)
+    return AppendEntries(term, sender, 1, 0, 0, Entries(1, [], []), 0, 0)
 
 
 def answer(node, storage):

@@ -15,9 +15,7 @@ from impl.raft import (
     UsageError,
     members_in,
 )
-from impl.raft.members import MARK
 from impl.raft.messages import Proposal
-from impl.raft.quorum import Voters
 from tests.impl.host.hosts import Hosts
 
 
@@ -30,6 +28,8 @@ def joint(voters):
 
 
 def test_a_joint_quorum_is_two_majorities():
+    from impl.raft.quorum import Voters
+
     voters = Voters((3, 4), (1, 2, 3))
     for flags in product((0, 1), repeat=5):
         reached = dict(enumerate(flags, 1))
@@ -204,6 +204,8 @@ def test_a_read_outlives_the_voters_of_its_beginning():
 
 
 def test_no_command_and_no_state_is_taken_for_a_configuration():
+    from impl.raft.members import MARK
+
     c, lookalike = Hosts(), Members((7,)).encode()
     with pytest.raises(UsageError, match="change_members"):
         c.do(Propose, 1, lookalike)

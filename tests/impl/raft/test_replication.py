@@ -16,7 +16,6 @@ from impl.raft import (
     UsageError,
 )
 from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
-from impl.raft.progress import Flow
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 
@@ -276,7 +275,7 @@ class TestBackOff:
         finish(node, storage)
         node.step(success(node, 2, 10))
         node.step(AppendReply(node.current_term, 2, 1, False, 0, 0, 9, 3, 1))
-        assert (node.progress[2].flow, node.progress[2].next_index) == (Flow.REPLICATE, 11)
+        assert (node.progress[2].flow.name, node.progress[2].next_index) == ("REPLICATE", 11)
 
     def test_a_follower_that_has_lost_what_it_acknowledged_is_not_asked_over_and_over(self):
         node, storage = leader_with_log([])

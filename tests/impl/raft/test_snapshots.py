@@ -6,7 +6,6 @@ import pytest
 
 from impl.raft import Entries, MemoryStorage, Role, Snapshot, StorageError
 from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
-from impl.raft.progress import Flow
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 
@@ -32,7 +31,7 @@ def test_a_follower_that_lacks_compacted_entries_gets_the_snapshot_and_then_entr
     c.tick(1, 3)
     assert c.storages[3].snapshot() == c.storages[1].snapshot()
     assert c.applied[3] == c.applied[1]
-    assert leader.progress[3].flow is Flow.REPLICATE
+    assert leader.progress[3].flow.name == "REPLICATE"
     leader.propose(b"more")
     c.settle()
     assert c.applied[3][-1] == b"more"
@@ -44,7 +43,7 @@ def test_no_entries_are_sent_behind_a_snapshot_under_way():
     leader.progress[3].probe(1)
     leader.tick()
     c.work(1)
-    assert leader.progress[3].flow is Flow.SNAPSHOT
+    assert leader.progress[3].flow.name == "SNAPSHOT"
     leader.propose(b"more")
     assert [m for m in c.work(1).messages if m.receiver == 3] == []
     leader.tick()
@@ -63,9 +62,9 @@ def test_a_lost_acknowledgement_of_a_snapshot_is_made_up_for_by_the_next_heartbe
     c.deliver(lambda m: m.receiver == 3)
     c.work(3)
     c.network.clear()
-    assert leader.progress[3].flow is Flow.SNAPSHOT
+    assert leader.progress[3].flow.name == "SNAPSHOT"
     c.tick(1)
-    assert leader.progress[3].flow is Flow.REPLICATE
+    assert leader.progress[3].flow.name == "REPLICATE"
 
 
 def test_while_storage_has_no_snapshot_the_heartbeats_go_on_trying(monkeypatch):
