@@ -31,7 +31,8 @@ _LOOKS_INSIDE = re.compile(
     r"\._[A-Za-z]|\.progress\[|\.followers\b|\.read_lease\.|\.voters\.\w"
     r"|\.log\.(?!first_index|last_index|last_term|entries)"  # the checker needs these four
 )
-_IMPORTS_LATE = re.compile(rf"^ +from (impl\.{_CORE}\.|tests\.conformance)", re.MULTILINE)
+_PROOF = rf"conformance\.{_CORE}\.proof"
+_IMPORTS_LATE = re.compile(rf"^ +from (impl\.{_CORE}\.|tests\.conformance|{_PROOF})", re.MULTILINE)
 
 
 @cache
@@ -44,7 +45,7 @@ def _released(core):
 @cache
 def _inner_imports(file):
     """A package exports only classes that users get, and messages are part of the formats."""
-    found = []
+    found = re.findall(f"^from {_PROOF}", _text(file), re.MULTILINE)
     for core, module, names in _IMPORTS.findall(_text(file)):
         for name in re.findall(r"(\w+)(?: as \w+)?", names):
             is_exported = module in ("", ".messages") and re.match("[A-Z][a-z]|messages", name)

@@ -28,7 +28,7 @@ def events_bounded() -> Iterator[None]:
     if not hasattr(signal, "setitimer") or threading.current_thread() != threading.main_thread():
         yield
         return
-    earlier = None
+    earlier: int | None = None
 
     def look(_: int, frame: FrameType | None) -> None:
         nonlocal earlier

@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 import z3
 
-from conformance.paxos.proof.obligations import OF_KNOWN_MESSAGES
 from ionian import simulate
 from ionian.cli.main import run
 from model_check.prove.finite_models import SmallClusters
@@ -562,6 +561,11 @@ def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
     assert redundant(protocol, read_ledger(protocol)) == (
         [FOR_THE_CODE] if protocol is PaxosProof else []
     )
+
+
+def test_the_proof_of_the_code_uses_the_remaining_lemma() -> None:
+    from conformance.paxos.proof.obligations import OF_KNOWN_MESSAGES
+
     assert FOR_THE_CODE in OF_KNOWN_MESSAGES
 
 

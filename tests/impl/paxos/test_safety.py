@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -130,7 +131,7 @@ def adopt_no_vote(patch: Patch) -> None:
 def half_a_quorum(patch: Patch) -> None:
     """One acceptor fewer than a majority suffices."""
     patch.setattr(
-        paxos_config,
+        import_module("impl.paxos.config"),
         "majority",
         lambda acceptors: lambda present: 2 * len(present) > len(acceptors) - 2,
     )
