@@ -79,6 +79,7 @@ def _acceptor(event: Event, count: int) -> None:
             before = w.machine.state
 
     scene.take_steps = take_steps
+    scene.claim_between_rounds = partial(ACCEPTOR.claim, w)
     _happen(scene, "acceptor", m or str(event))
     scene.check_shapes()
     take_steps()
@@ -207,7 +208,7 @@ def _learner(event: Event, count: int) -> None:
 
 def _config(count: int) -> None:
     """Each Config that can be made is one that the other obligations start from."""
-    found = any_accepted(Config, ConfigError, count)
+    found = any_accepted(Config, ConfigError, count, kept=("id", "quorums"))
     roles = found.proposers, found.acceptors, found.learners
     ids = [all_of(n >= 0, not_(holds_item(ns[:i], n))) for ns in roles for i, n in enumerate(ns)]
     options = [shape.fits(getattr(found, name)) for name, shape in OPTIONS.items()]

@@ -24,6 +24,7 @@ from impl.paxos import (
     Promise,
     Proposal,
     Proposer,
+    Ready,
     UsageError,
 )
 from impl.paxos.checks import LIMIT
@@ -37,6 +38,7 @@ from model_check.symbolic.proving.obligations import (
 )
 from model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
 from model_check.symbolic.shapes.constants import constant
+from model_check.symbolic.shapes.declared import claim_declared
 from model_check.symbolic.shapes.ids import any_ids, any_sender, any_stranger, one_and_the_others
 from model_check.symbolic.values.choices import (
     cases_of,
@@ -116,6 +118,8 @@ class Scene(Frame):
         self.w: World[Any] = World(None, spec, self.config, names)
         self.take_steps: Callable[[], None] = lambda: None
         """Takes the spec's steps that lead to the machine's present state."""
+        self.claim_between_rounds: Callable[[], None] = lambda: None
+        """The path after a loop has no step of its rounds. So those must change no variable."""
 
     def any_machine(self, **given: Any) -> Any:
         """Give the world its machine."""
@@ -183,7 +187,10 @@ class Scene(Frame):
         return length(self.box), *seen
 
     def misdeliver(self, taken: Collection[object]) -> None:
-        """A message of any other kind arrives."""
+        """A message of any other kind arrives, or the caller only prints the machine."""
+        if flag("is printed"):
+            self.change(resolve(one_of("printed by", repr, str)), self.w.machine)
+            return
         kind = resolve(one_of("kind", *[k for k in get_args(Message) if k not in taken]))
         m = self.any_message(kind, is_sent=False)
         self.change(self.w.machine.step, m, may_raise=(MessageError,))
@@ -203,6 +210,7 @@ class Scene(Frame):
         ready = resolve(call(machine.ready, may_raise=(UsageError,)))
         now.run.claim("There is one Ready at a time.", is_idle == (not isinstance(ready, Refused)))
         if not isinstance(ready, Refused):
+            claim_declared(ready, Ready)
             disk = disk if is_none(ready.state) else ready.state
             now.run.claim("A Ready brings the present state to the disk.", same(disk, state))
             is_new = machine._outbox is not self.box and is_empty(machine._outbox)
@@ -250,6 +258,7 @@ class Scene(Frame):
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
         self.take_steps()
         self.judge_output()
+        self.claim_between_rounds()
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         """A round may send, and change the fields that no table lists."""
@@ -269,6 +278,7 @@ class Scene(Frame):
             if isinstance(m, Prepare | Accept):
                 now.run.claim("A node proposes only in its own ballots.", m.ballot.proposer == w.me)
             now.run.claim(f"The spec can send the same {type(m).__name__}.", w.has_sent(m))
+            claim_declared(m, Message)
 
     def _has_real_ballots(self, m: Message) -> bool:
         """Others could have the same number in the spec, and no obligation receives them."""

@@ -25,7 +25,8 @@ SCOPE = Scope(
             Ready.messages Prepare.* Accept.*""",
         "proposer": """Proposer(state) Proposer.step Proposer.propose Proposer.tick
             Proposer.has_ready Proposer.ready Proposer.advance ProposerState.round Promise.*
-            Nack.* Config.is_quorum majority""",
+            Nack.* Config.is_quorum majority majority(acceptors:* Ballot.round Ballot.proposer
+            Proposal.ballot Proposal.value""",
         "learner": "Learner Learner.step Accepted.*",
         "first start": "Acceptor Proposer",
     },
@@ -49,7 +50,7 @@ SCOPE = Scope(
         Limit(
             "quorums other than majorities",
             "The random runs test them.",
-            "Config.quorums explicit* weighted",
+            "Config.quorums explicit explicit(quorums) weighted weighted(*",
         ),
         Limit("progress and timers", "A machine that never answers is safe."),
     ),

@@ -15,7 +15,7 @@ from model_check.symbolic.values.terms import all_of, any_of, number
 
 def config(nodes: int) -> None:
     """Each Config that can be made is one that the other obligations start from, or is excluded."""
-    found = any_accepted(Config, ConfigError, nodes)
+    found = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks"))
     SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
 
 

@@ -63,7 +63,8 @@ SCOPE = Scope(
             HardState.voted_for Snapshot.last_index Snapshot.last_term Snapshot.data Snapshot.state
             ReadState.context ReadState.read_index MemoryStorage.set_hard_state
             MemoryStorage.restore MemoryStorage.append""",
-        "entries": "Entries Entries.last_index Entries.__len__ Entries.__iter__",
+        "entries": """Entries Entries.last_index Entries.__len__ Entries.__iter__ Entry.term
+            Entry.command""",
         "write_goes_on": "",
         "advance": "Raft.advance",
         "compact": "MemoryStorage.compact",
@@ -85,7 +86,8 @@ SCOPE = Scope(
             "the caller sets no field of a node, and calls no method of State",
             "These methods are for the modules of the core.",
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
-            Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role""",
+            Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
+            Raft.become_follower(* Raft.take_role(*""",
         ),
         Limit(
             "all nodes have the same voters, with distinct ids from 1 to 2^63 - 1",
@@ -123,11 +125,11 @@ SCOPE = Scope(
             "The random runs find these.",
         ),
         Limit("flow control", "A node that ignores `max_inflight` is safe."),
-        Limit("tracers", "The node has none.", "Raft(tracer) TraceLines*"),
+        Limit("tracers", "The node has none.", "Raft(tracer) TraceLines TraceLines(* TraceLines.*"),
         Limit(
             "the runtime",
             "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",
-            "Entries.__eq__",
+            "Entries.__eq__*",
         ),
     ),
 )

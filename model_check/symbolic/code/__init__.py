@@ -10,5 +10,5 @@ rewritten body that asks `hooks.py` for these. The classes and the modules stay 
   save paths.
 - `admission.py` lists the classes and constants that the code may have. `attributes.py` hides the
   insides of the models. `texts.py`: f-strings and logging. `patterns.py`: `match`.
-- `assignments.py` reads what the code assigns to a field.
+- `assignments.py` reads what the code assigns to a field. `imports.py`: what an import reads.
 """

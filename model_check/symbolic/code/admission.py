@@ -10,6 +10,7 @@ from __future__ import annotations
 import abc
 import dataclasses
 import enum
+import inspect
 import logging
 import sys
 import typing
@@ -52,6 +53,11 @@ def is_own(function: object) -> bool:
     return function.__code__.co_filename != "<string>" or not is_special(function.__name__)
 
 
+def _returns_at_once(function: object) -> bool:
+    """No hook would see a generator that Python makes. A join could not undo its steps."""
+    return is_own(function) and not inspect.isgeneratorfunction(function)
+
+
 def factories_of(cls: type) -> list[object]:
     """What makes the defaults of a dataclass."""
     fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ()
@@ -67,7 +73,7 @@ def fault_of_class(cls: type) -> str:
         is_error = issubclass(base, BaseException) and base.__module__ == "builtins"
         if is_python(base.__module__) and not (base in _BASES or is_record or is_error):
             return f"the base class `{base.__name__}`"
-    if not all(factory in _FACTORIES or is_own(factory) for factory in factories_of(cls)):
+    if not all(factory in _FACTORIES or _returns_at_once(factory) for factory in factories_of(cls)):
         return "a default factory"
     refused = [name for name, value in vars(cls).items() if not _may_hold(cls, name, value)]
     return f"`{refused[0]}`" if refused else ""
@@ -79,12 +85,16 @@ def _may_hold(cls: type, name: str, value: typing.Any) -> bool:
         if hasattr(value, "fget"):
             return False
     if isinstance(value, property):
-        return all(part is None or is_own(part) for part in (value.fget, value.fset, value.fdel))
+        return all(
+            part is None or _returns_at_once(part) for part in (value.fget, value.fset, value.fdel)
+        )
     is_method = is_special(name) and callable(value)
     if not is_method:
         return True  # the code has to call it, so the hooks see that
     is_value = issubclass(cls, enum.Enum | tuple)  # the models compare and hash these themselves
     if is_own(value):
+        if name != "__iter__" and not _returns_at_once(value):
+            return False
         return name in _SPECIAL_METHODS and (not is_value or name in _TEXTS)
     if type(value) is not FunctionType:
         return getattr(value, "__objclass__", None) in cls.__mro__

@@ -12,18 +12,19 @@ import itertools
 import logging
 import operator
 import re
-from collections import deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable
 from types import UnionType
 from typing import Any, cast, get_args
 
 from model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
-from model_check.symbolic.code.texts import LOGGING, get_logger, is_plain, text_of
+from model_check.symbolic.code.texts import LOGGING, get_logger, is_plain, text_of, with_braces
 from model_check.symbolic.paths.inputs import LENGTH
 from model_check.symbolic.values import terms
 from model_check.symbolic.values.choices import as_int, resolve, truth, type_of
 from model_check.symbolic.values.containers import iterated
+from model_check.symbolic.values.counts import counts
 from model_check.symbolic.values.lists import (
     Deque,
     Items,
@@ -63,10 +64,7 @@ _NUMBERS = (int, Int, bool, Bool)
 def _len(value: Any) -> int:
     value = resolve(value)
     if type(value) is not Bytes:
-        size = length(value)
-        if not is_symbolic(value) and (type_of(size) is not int or size < 0):
-            raise Undecided("`__len__` may return a value that is no length")
-        return size
+        return length(value)
     return ite(value == b"", 0, greatest(terms.make(Int, LENGTH, value), 1))
 
 
@@ -124,6 +122,8 @@ def _extreme_of_any(
         if default is _MISSING:
             raise ValueError("an empty sequence has no extreme")
         return default
+    if type(items.read(INDEX)) not in terms.KINDS:
+        raise Undecided("in a list of any length, only numbers and bytes have an extreme")
     found = items.read(number("place of an extreme", 0, items.size - 1))
     beats = operator.ge if is_max else operator.le
     _exact_if_short(items, lambda i: beats(found, items.read(i)))
@@ -307,6 +307,20 @@ def _from_keys(keys: Any, value: object = None, /) -> object:
     return _dict((key, value) for key in keys)
 
 
+def _deque(values: object = (), maxlen: object = None) -> Deque:
+    if maxlen is not None and (type(maxlen) is not int or maxlen < 1):
+        raise Undecided("only a constant `maxlen` above 0 has a model")
+    found = Deque([], maxlen)
+    found.extend(to_iterate(values))
+    return found
+
+
+def _default_dict(factory: object, /) -> object:
+    if factory is not int:
+        raise Undecided("only `defaultdict(int)` has a model")
+    return counts(defaultdict)
+
+
 def _int(value: Any = 0) -> Any:
     value = resolve(value)
     return value + 0 if type(value) in _NUMBERS else _natively(int)(value)
@@ -379,6 +393,8 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
         return _match(owner, method)
     if type(owner) is frozenset:
         return cast("Callable[..., Any]", attribute(FrozenSet(members_of(owner)), name))
+    if type(owner) is str and name == "format":
+        return functools.partial(with_braces, owner)
     if type(owner) in (str, bytes, int):
         return _natively(method)
     if (type(owner) in (dict, list) or isinstance(owner, tuple)) and name in _READERS:
@@ -412,7 +428,9 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (reversed, _reversed),
     (tuple, lambda values=(): tuple(item for item in iterated(to_iterate(values)))),
     (list, lambda values=(): List(content_of(to_iterate(values)))),
-    (deque, lambda values=(): Deque(content_of(values))),
+    (deque, _deque),
+    (Counter, lambda: counts(Counter)),
+    (defaultdict, _default_dict),
     (set, lambda values=(): Set(members_of(values))),
     (frozenset, lambda values=(): FrozenSet(members_of(values))),
     (getattr, looked_up),
@@ -428,6 +446,7 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
 _KEYWORDS: dict[object, set[str]] = {
     sum: {"start"},
     zip: {"strict"},
+    deque: {"maxlen"},
     enumerate: {"start"},
     min: {"key", "default"},
     max: {"key", "default"},

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import hashlib
 import importlib
+import inspect
 import pkgutil
 import re
 import sys
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from pathlib import Path
 from types import (
     BuiltinFunctionType,
     CodeType,
@@ -27,6 +29,7 @@ from model_check.symbolic.code import admission, hooks
 from model_check.symbolic.code.admission import is_own, is_python, is_special
 from model_check.symbolic.code.assignments import assignments_to
 from model_check.symbolic.code.blocks import Block, Lines
+from model_check.symbolic.code.imports import read_from_outside
 from model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.writes import fields_of
@@ -109,7 +112,8 @@ class Program(hooks.Program):
     def digest(self, name: str) -> str:
         """Of a dependency. `=field` stands for what the code assigns to a field."""
         if name == EVERYTHING:
-            return hashlib.sha256(repr(self.digests).encode()).hexdigest()
+            types = [function.__annotations__ for function in self._names]
+            return hashlib.sha256(repr((self.digests, types)).encode()).hexdigest()
         if name.startswith("="):
             return repr(assignments_to(name[1:], self.package))
         # A function without a digest was made during the proof, by one that has a digest.
@@ -164,7 +168,8 @@ class Program(hooks.Program):
             file = getattr(sys.modules.get(cls.__module__), "__file__", "")
             self._refuse(f"{fault} of {cls.__name__} has no model", short_path(file))
         others = [(name, part) for part in (*cls.__bases__, *admission.factories_of(cls))]
-        return self._members(name, vars(cls)) + others
+        types = name, repr(inspect.get_annotations(cls))  # shapes and claims come from them
+        return [*self._members(name, vars(cls)), *others, types]
 
     def _members(self, owner: str, members: Mapping[str, object]) -> list[tuple[str, object]]:
         """Functions stay out of the outline. So a new one repeats only what uses its name."""
@@ -210,6 +215,10 @@ class Program(hooks.Program):
         if not file.endswith(".py"):
             advice = "prove the source that it was compiled from"
             self.obstacle = Undecided(f"{short_path(file)} is compiled", advice)
+        with suppress(OSError, SyntaxError, ValueError):  # its functions are then refused
+            if used := read_from_outside(Path(file).read_bytes(), self.package.partition(".")[0]):
+                reason = f"the import uses `{used.id}`, so a constant may differ in another process"
+                self._refuse(reason, f"{short_path(file)}:{used.lineno}")
         return self._members(module.__name__, vars(module))
 
     def _function(self, function: FunctionType) -> list[tuple[str, object]]:
@@ -293,6 +302,8 @@ class Program(hooks.Program):
 
     def prepare(self, function: FunctionType) -> bool:
         """Rewrite a function, unless that is done. Returns whether to merge its paths."""
+        if function in self._names:  # a generator may be called, and never entered
+            self.executed.add(self._names[function])
         merges = self._merges.get(id(function.__code__))
         if merges is not None:
             return merges

@@ -87,13 +87,8 @@ def apart(check: Callable[..., object]) -> Callable[..., None]:
         if not flag(f"within {check.__name__}"):
             now.path.skips_a_check = True
             return
-        writes = now.path.writes
-        fence = writes.fence, writes.past_fence
-        writes.raise_fence(refuse)
-        try:
+        with now.path.writes.fenced(refuse):
             result = check(*arguments)
-        finally:
-            writes.fence, writes.past_fence = fence
         if resolve(result) is not None:
             raise Undecided(f"{check.__name__} returns a value", "let it raise an error instead")
         raise PathEnd

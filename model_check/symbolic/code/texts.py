@@ -11,7 +11,9 @@ from contextlib import suppress
 from typing import Any, cast
 
 from model_check.symbolic.code.admission import is_own
-from model_check.symbolic.values.choices import Choice, cases_of, resolve, type_of
+from model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
+from model_check.symbolic.values.containers import iterated
+from model_check.symbolic.values.counts import Counts
 from model_check.symbolic.values.crowds import Crowd
 from model_check.symbolic.values.lists import List, content_of
 from model_check.symbolic.values.run import now
@@ -21,6 +23,8 @@ from model_check.symbolic.values.tables import Dict, Table, entries_of
 from model_check.symbolic.values.terms import INDEX, Symbolic, Term, Text, flag
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
+_WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")
+_WITH_BRACES = re.compile(r"([^{}]|\{\w*(![rs])?(:[^{}]*)?\})*")
 _LEVELS = ("debug", "info", "warning", "error", "exception", "critical")
 _IN_A_RECORD = {"message", "asctime", *vars(logging.makeLogRecord({}))}
 
@@ -64,7 +68,7 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
 def _shown_in(value: Any) -> Iterable[object]:
     """The values whose texts are part of its own."""
     kind: Any = type(value)
-    if isinstance(value, Term | Share) or kind.__repr__ is object.__repr__:
+    if isinstance(value, Term | Share | Counts) or kind.__repr__ is object.__repr__:
         return []
     if isinstance(value, List):
         content = content_of(value)
@@ -133,6 +137,50 @@ def text(*parts: Any) -> str | Text:
     return "".join(parts) if all(type(part) is str for part in parts) else Text.of(*parts)
 
 
+class _Field:
+    """Stands for a value in Python's own formatting, which so runs the same code and checks."""
+
+    def __init__(self, value: object) -> None:
+        self._value = value
+
+    def __format__(self, form: str) -> str:
+        formatted(self._value, "", form)
+        return ""
+
+    def __str__(self) -> str:
+        return format(self)
+
+    def __repr__(self) -> str:
+        text_of(self._value)
+        return ""
+
+    def __index__(self) -> int:
+        as_int(self._value)
+        return 0
+
+
+def modulo(left: Any, right: object) -> object:
+    """`left % right`."""
+    left, right = resolve(left), resolve(right)
+    if not now.is_symbolic or not isinstance(left, str | bytes) or is_plain(right):
+        return left % right
+    if type(left) is not str or not _WITH_PERCENT.fullmatch(left):
+        raise Undecided("this format has no model", "write an f-string")
+    parts = right if issubclass(type_of(right), tuple) else (right,)
+    left % tuple(map(_Field, iterated(parts)))
+    return Text(is_filled=False)
+
+
+def with_braces(form: str, /, *values: object, **named: object) -> str | Text:
+    """`form.format(...)`."""
+    if is_plain((*values, *named.values())):
+        return form.format(*values, **named)
+    if not _WITH_BRACES.fullmatch(form):
+        raise Undecided("this format has no model", "write an f-string")
+    form.format(*map(_Field, values), **{name: _Field(value) for name, value in named.items()})
+    return Text(is_filled=False)
+
+
 # --- Logging
 
 
@@ -177,6 +225,18 @@ def get_logger(name: Any = None) -> logging.Logger:
 LOGGING: dict[str, Callable[..., object]] = {
     **dict.fromkeys(_LEVELS, _write),
     "log": _log,
+    "getChild": lambda suffix: get_logger(Text() + suffix),
     "isEnabledFor": _is_enabled,
 }
 """The model of each method of a logger that has one."""
+
+
+def logger_method(name: str) -> Callable[..., object]:
+    """Python asks for it before the arguments. Nodes that those count are no quorum."""
+    tallies, before = now.path.tallies, len(now.path.tallies)
+
+    def call(*arguments: object, **options: object) -> object:
+        del tallies[before:]
+        return LOGGING[name](*arguments, **options)
+
+    return call

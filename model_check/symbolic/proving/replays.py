@@ -19,6 +19,7 @@ from model_check.symbolic.proving.obligations import Obligation
 from model_check.symbolic.proving.results import Counterexample
 from model_check.symbolic.values import lists, tables
 from model_check.symbolic.values.choices import Choice, cases_of
+from model_check.symbolic.values.counts import Counts
 from model_check.symbolic.values.crowds import CrowdDict, CrowdFrozenSet, CrowdTuple
 from model_check.symbolic.values.run import running
 from model_check.symbolic.values.shares import Share, with_rank
@@ -30,13 +31,16 @@ _MOST_LINES = 1_000_000
 """Wrong code may loop for ever in a state that the prover has made up."""
 
 
-class _AnyText:
-    """The plain form of a text that the models do not compute."""
+@dataclass
+class _AnyOf:
+    """The plain form of a text or of counts, which the models do not compute."""
+
+    kind: type
 
     def __eq__(self, other: object) -> bool:
-        return type(other) is str
+        return type(other) is self.kind
 
-    __hash__ = None  # type: ignore[assignment]  # it equals many texts
+    __hash__ = None  # type: ignore[assignment]  # it equals many values
 
 
 @dataclass
@@ -140,8 +144,8 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
         return evaluate(value)
     if type(value) is Share:
         return with_rank(evaluate(value.rank))
-    if type(value) is Text:
-        return _AnyText()
+    if isinstance(value, Text | Counts):
+        return _AnyOf(str if isinstance(value, Text) else dict)
     if type(value) is Choice:
         return next(form(option) for when, option in cases_of(value) if evaluate(when))
     if isinstance(value, CrowdTuple):
@@ -151,7 +155,7 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
     if isinstance(value, lists.List | tuple | deque):
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
-    if type(value) is dict or isinstance(value, tables.Dict | CrowdDict):
+    if isinstance(value, dict | tables.Dict | CrowdDict):
         entries = tables.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
     if isinstance(value, set | frozenset):

@@ -9,11 +9,12 @@ from __future__ import annotations
 import dataclasses
 import importlib
 import inspect
-from collections.abc import Callable, Iterator, Mapping
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar, cast, get_origin
 
 from model_check.symbolic.code.admission import is_own, is_python, is_special
 from model_check.symbolic.code.live import EVERYTHING
@@ -26,16 +27,24 @@ from model_check.symbolic.proving.obligations import (
     call,
 )
 from model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
-from model_check.symbolic.shapes.ids import WATCHED
+from model_check.symbolic.shapes.constants import alike
+from model_check.symbolic.shapes.ids import WATCHED, any_ids
+from model_check.symbolic.values.choices import same
+from model_check.symbolic.values.clusters import is_unseen
+from model_check.symbolic.values.crowds import all_members
 from model_check.symbolic.values.lists import holds_item
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import PathEnd, Undecided
-from model_check.symbolic.values.terms import all_of, not_
+from model_check.symbolic.values.terms import all_of, flag, not_
 from spec.language.errors import short_path
 
 T = TypeVar("T")
 Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
+_IDS = "tuple[int, ...]"
+_OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
+_OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
+_A_PLAIN_TYPE = "declare it as int, bool or float"
 _NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
 
 
@@ -131,47 +140,57 @@ def _obligation(name: str, body: Body, nodes: int) -> Obligation:
     return Obligation(name, ANY_NODE, lambda: partial(body, nodes), with_nodes)
 
 
-def any_accepted(cls: type[T], refusal: type[Exception], nodes: int) -> T:
+def any_accepted(cls: type[T], refusal: type[Exception], nodes: int, kept: Collection[str]) -> T:
     """Any configuration that the constructor of its dataclass accepts.
 
-    An option of another type than these keeps its default, so the scope must exclude it.
+    It must keep its nodes, and the `kept` options, which say who the node is or what is excluded.
+    Of a cluster of any size, the result has only the watched nodes.
     """
-    ids = TupleOf(*[NUMBER] * (nodes or WATCHED))
-    shapes: dict[object, Shape] = {
-        "int": NUMBER,
-        "bool": FLAG,
-        "float": SHARE,
-        "tuple[int, ...]": ids,
-    }
-    given = {
-        field.name: shapes.get(field.type, OneOf(field.default)).any(field.name)
-        for field in dataclasses.fields(cast("Any", cls))
-        if field.init
-    }
+    is_large = nodes == ANY_SIZE and flag("has many nodes")
+    given: dict[str, object] = {}
+    clusters: dict[str, tuple[int, ...]] = {}
+    for field in dataclasses.fields(cast("Any", cls)):
+        name = field.name
+        if field.init and field.type == _IDS:
+            few = TupleOf(*[NUMBER] * (nodes or WATCHED))
+            clusters[name] = any_ids(name, ANY_SIZE, lowest=0) if is_large else few.any(name)
+            given[name] = all_members(clusters[name])
+        elif field.init:
+            if field.type not in _OPTIONS and not (name in kept and field.default is None):
+                raise Undecided(f"the type of the option `{name}` has no shape", _A_PLAIN_TYPE)
+            given[name] = _OPTIONS.get(field.type, OneOf(None)).any(name)
+    for ids in clusters.values():
+        now.run.assume(not_(is_unseen(ids, cast("int", given["id"]))))
     found = call(cls, *given.values(), may_raise=(refusal,))
     if isinstance(found, Refused):
         raise PathEnd
-    for name, value in given.items():
-        kept = getattr(found, name)
-        if type(value) is tuple:
-            is_kept = all_of(len(kept) == len(value), *[holds_item(kept, n) for n in value])
-            now.run.claim("A Config keeps the nodes that it was given.", is_kept)
+    for name in kept:
+        now.run.claim(f"A Config keeps its `{name}`.", same(getattr(found, name), given[name]))
+    for name, ids in clusters.items():
+        held = getattr(found, name)
+        if given[name] is ids:
+            is_kept = all_of(len(held) == len(ids), *[holds_item(held, n) for n in ids])
+        else:
+            is_kept = alike(held, given[name])
+            object.__setattr__(found, name, tuple(ids))
+        now.run.claim("A Config keeps the nodes that it was given.", is_kept)
     return found
 
 
 def interface_of(package: str) -> Iterator[tuple[str, object]]:
     """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
 
-    An argument without a default needs no name, because an obligation cannot leave it out.
+    An argument without a default needs no name, because an obligation cannot leave it out. But one
+    that takes several classes is named with them, as `f(x:int|None)`.
     """
     module = importlib.import_module(package)
     for name, value in vars(module).items():
         if name.startswith("_"):
             continue
-        if is_own(value):
+        if isinstance(value, type):
+            yield from () if issubclass(value, BaseException) else _members_of(name, value)
+        elif callable(value) and not get_origin(value):
             yield from _with_keywords(name, value)
-        elif isinstance(value, type) and not issubclass(value, BaseException):
-            yield from _members_of(name, value)
 
 
 def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
@@ -181,6 +200,8 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
         yield from _with_keywords(name, members["__init__"])
     for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
         yield f"{name}.{field.name}", cls
+    for key in getattr(cls, "_fields", ()):
+        yield f"{name}.{key}", cls
     for key, member in members.items():
         value = getattr(member, "__func__", member)
         is_public = is_own(value) if is_special(key) else not key.startswith("_")
@@ -199,6 +220,8 @@ def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple
     for each in inspect.signature(function, follow_wrapped=False).parameters.values():
         if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             yield f"{name}({each.name})", function
+        elif _OF_SEVERAL_CLASSES.search(str(each.annotation)):
+            yield f"{name}({each.name}:{each.annotation})".replace(" ", ""), function
 
 
 def _place_of(source: Any) -> str:

@@ -18,7 +18,7 @@ from model_check.symbolic.values.containers import (
 from model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Signal
-from model_check.symbolic.values.terms import KINDS, all_of, implies
+from model_check.symbolic.values.terms import KINDS, Text, all_of, implies
 from model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -105,6 +105,8 @@ def alike(a: Any, b: Any) -> bool:
     kind = type_of(a)
     if kind is not type_of(b):
         return False
+    if type(a) is Text and type(b) is Text:  # no path knows more of either
+        return a._is_filled == b._is_filled
     if isinstance(a, Crowd) and isinstance(b, Crowd):
         return _alike_for_each_node(a, b)
     if isinstance(a, Crowd) or isinstance(b, Crowd):

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import enum
 import sys
-from collections import deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Sequence
 from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
+from model_check.symbolic.code.admission import is_python
 from model_check.symbolic.code.assignments import assignments_to
 from model_check.symbolic.shapes.kinds import (
     BYTES,
@@ -31,15 +32,18 @@ from model_check.symbolic.shapes.kinds import (
     Shape,
     Table,
     TupleOf,
+    maxlen_of,
 )
+from model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Counters
 from model_check.symbolic.values.choices import type_of
 from model_check.symbolic.values.lists import Deque
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.shares import Share
 from model_check.symbolic.values.tables import entries_of
+from model_check.symbolic.values.terms import Symbolic
 from model_check.symbolic.values.writes import fields_of
 
-_SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES}
+_SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, str: AnyText()}
 _CONTAINERS = (list, deque, set, dict)
 _USUAL: dict[type, object] = {
     type(None): int | None,
@@ -60,7 +64,7 @@ def listed_in(table: Table, thing: object) -> dict[str, Shape]:
     found = {name: shape for name, shape in table.items() if hasattr(thing, name)}
     for name, shape in found.items():
         if type(shape) is ListOf and type(getattr(thing, name)) in (deque, Deque):
-            found[name] = ListOf(shape.item, deque)
+            found[name] = ListOf(shape.item, deque, maxlen_of(getattr(thing, name)))
     return found
 
 
@@ -87,6 +91,10 @@ def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
     if now.is_symbolic:
         now.path.search.dependencies.add(f"={name}")  # all obligations must use the same shape
     kind = float if type(first) is Share else type_of(first)
+    if kind in (Counter, defaultdict):
+        return AnyCounts(kind)
+    if _is_a_record_of_zeros(first):
+        return Counters(kind, fields_of(first))
     if written.is_set_once and kind not in _CONTAINERS:
         return CONSTANT
     if kind is int and written.only_counts:
@@ -96,18 +104,29 @@ def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
             return DictWith({key: _of_value(type_of(v)) for key, (_, v) in entries_of(first)})
         if written.is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
-        if not written.annotation:
-            return _of_field(_USUAL.get(kind, kind), ids)
-        return _of_field(eval(written.annotation, vars(sys.modules[written.module])), ids)
+        type_ = _USUAL.get(kind, kind)
+        if written.annotation:
+            type_ = eval(written.annotation, vars(sys.modules[written.module]))
+        return _of_field(type_, ids, maxlen_of(first))
     except (_NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape
 
 
-def _of_field(type_: object, ids: Sequence[int]) -> Shape:
+def _is_a_record_of_zeros(thing: object) -> bool:
+    if isinstance(thing, Symbolic | tuple) or is_python(type(thing).__module__):
+        return False
+    values = fields_of(thing).values()
+    may_change = type(thing).__setattr__ is object.__setattr__
+    return may_change and bool(values) and all(type(n) is int and n == 0 for n in values)
+
+
+def _of_field(type_: object, ids: Sequence[int], maxlen: int | None) -> Shape:
     """Only a field itself may be a container. There, the proof sees who else holds it."""
     origin, parts = get_origin(type_), get_args(type_)
     if origin in (list, deque):
-        return ListOf(_of_value(parts[0]), origin)
+        return ListOf(_of_value(parts[0]), origin, maxlen)
+    if origin is dict and parts in ((str, int), (type, int)):
+        return AnyCounts(dict)
     if origin in (set, dict):
         keys = ids if parts[0] is int else _members_of(parts[0])
         return SetOf(keys) if origin is set else DictOf(keys, _of_value(parts[1]))

@@ -209,22 +209,36 @@ class Record(Shape):
 class ListOf(Shape):
     """A list or a deque of any length. Its items are numbers, flags, bytes, or tuples of these."""
 
-    def __init__(self, item: Shape, kind: type = list) -> None:
+    def __init__(self, item: Shape, kind: type = list, maxlen: int | None = None) -> None:
         self.item = item
+        self._maxlen = maxlen
         self._kind = kind
 
     def any(self, name: str) -> Any:
-        found = lists.list_of(Items(number(f"len({name})"), self.item.column(name)))
+        found = lists.list_of(
+            Items(number(f"len({name})", 0, self._maxlen), self.item.column(name))
+        )
         if self._kind is list:
             return found
-        return lists.Deque(lists.content_of(found)) if now.is_symbolic else deque(found)
+        if now.is_symbolic:
+            return lists.Deque(lists.content_of(found), self._maxlen)
+        return deque(found, self._maxlen)
 
     def has(self, value: Any) -> bool:
         if type_of(value) is not self._kind or type(value) is lists.Outbox:
             return False
+        if maxlen_of(value) != self._maxlen:
+            return False
         content = lists.content_of(value)
         items = content if isinstance(content, list) else [content.read(INDEX)]
         return all(self.item.fits(item) is True for item in items) or lists.length(value) == 0
+
+
+def maxlen_of(values: object) -> int | None:
+    """That of a deque; None for any other value."""
+    if isinstance(values, lists.Deque):
+        return values.bound
+    return values.maxlen if isinstance(values, deque) else None
 
 
 class Outbox(Shape):
@@ -314,20 +328,20 @@ class Guessed(Shape):
     """The shape of a field that no table lists, and so no clause reads."""
 
     def __init__(self, shape: Shape, field: str) -> None:
-        self._shape = shape
+        self.shape = shape
         self._field = field
 
     def any(self, name: str) -> Any:
         if not now.is_symbolic:
-            return self._shape.any(name)
+            return self.shape.any(name)
         path, before = now.path, len(now.path.facts)
-        found = self._shape.any(name)
+        found = self.shape.any(name)
         path.guessed[name] = self._field
         path.bounds.update(list(path.facts)[before:])
         return found
 
     def has(self, value: Any) -> bool:
-        return self._shape.has(value)
+        return self.shape.has(value)
 
 
 class Special(Shape):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar, cast
 
 from model_check.symbolic.paths.replay import Replay
 from model_check.symbolic.shapes.constants import alike, held_by
@@ -16,15 +16,18 @@ from model_check.symbolic.shapes.kinds import (
     NUMBER,
     Guessed,
     Misfit,
+    Shape,
     Table,
     UnknownField,
     compare_names,
 )
+from model_check.symbolic.shapes.monitoring import holds_counters
 from model_check.symbolic.values.containers import (
     Mutable,
 )
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.tables import Dict, entries_of
 from model_check.symbolic.values.terms import Opaque, Term, not_
 from model_check.symbolic.values.writes import fields_of
 
@@ -100,9 +103,10 @@ class Objects:
         Returns what a round may then change: the id of each object, with the name of its field.
         """
         return {
-            _renew(shaped.thing, name, shape.any(prefix + name))
+            free
             for name, shape in self.table_of(shaped).items()
             if type(shape) is Guessed or (name in names and shape is not CONSTANT)
+            for free in _renew(shaped.thing, name, shape, prefix)
         }
 
     def check(self, *objects: Shaped) -> None:
@@ -119,8 +123,9 @@ class Objects:
             for name, shape in table.items():
                 value = getattr(thing, name)
                 if shape is not CONSTANT:
-                    _check_owner(value, f"{type(thing).__name__}.{name}", owners)
-                    if made is None or _differs(value, made.values[name]):
+                    for part in _owned_in(value, shape):
+                        _check_owner(part, f"{type(thing).__name__}.{name}", owners)
+                    if made is None or holds_counters(shape) or _differs(value, made.values[name]):
                         _demand(thing, name, shape.fits(value))
                 elif made is None:
                     constants.append((each, name))
@@ -139,17 +144,21 @@ def check_listed(thing: object, table: Table) -> None:
         _demand(thing, name, shape.fits(getattr(thing, name)))
 
 
-def _renew(thing: object, name: str, value: object) -> tuple[int, str]:
+def _renew(thing: object, name: str, shape: Shape, prefix: str) -> list[tuple[int, str]]:
     """A container stays the same object, because a local name may hold it."""
-    old = getattr(thing, name)
+    old, value = getattr(thing, name), shape.any(prefix + name)
+    if holds_counters(shape):
+        for field, count in fields_of(value).items():
+            setattr(old, field, count)
+        return [(id(old), field) for field in fields_of(old)]
     if not isinstance(old, Mutable):
         setattr(thing, name, value)
-        return id(thing), name
+        return [(id(thing), name)]
     if type(old) is not type(value):
-        return id(None), ""  # it stays as it is, and no round may change it
+        return []  # it stays as it is, and no round may change it
     for part in old.parts:
         setattr(old, part, getattr(value, part))
-    return id(old), ""
+    return [(id(old), "")]
 
 
 def _differs(value: object, first: object) -> bool:
@@ -175,11 +184,23 @@ def _check_template(template: object, table: Table) -> None:
             raise UnknownField(type(template), name, reason)
 
 
-def _check_owner(value: object, label: str, owners: dict[int, str]) -> None:
+def _owned_in(value: object, shape: Shape | None = None) -> list[object]:
+    """What a later call may change through a field. Each shape makes these anew."""
+    if shape is not None and holds_counters(shape):
+        return [value]
+    if type(value) is tuple:
+        return [part for item in value for part in _owned_in(item)]
     if not isinstance(value, (Mutable, *_PLAIN_CONTAINERS)):
-        return
+        return []
+    entries = entries_of(cast("dict[object, object]", value)) if isinstance(value, Dict) else []
+    return [value, *_owned_in(tuple(item for _, (there, item) in entries if there is not False))]
+
+
+def _check_owner(value: object, label: str, owners: dict[int, str]) -> None:
     if id(value) in owners:
         raise Undecided(f"{owners[id(value)]} and {label} are the same object", "copy it")
     owners[id(value)] = label
-    if now.is_symbolic and (not isinstance(value, Mutable) or value.is_constant):
+    if not now.is_symbolic:
+        return
+    if value.is_constant if isinstance(value, Mutable) else not now.run.writes.knows(value):
         raise Undecided(f"{label} holds a container that belongs to others", "copy it")

@@ -3,7 +3,7 @@
 - `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
   `direct.py` builds their terms. `shares.py`: floats from 0 to below 1.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
-  `containers.py` has what they share.
+  `containers.py` has what they share. `counts.py`: dicts for monitoring.
 - `clusters.py`: any number of nodes. `rows.py`, `crowds.py`: containers with an item for each.
 - `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.
 

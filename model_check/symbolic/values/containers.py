@@ -9,7 +9,7 @@ from typing import ClassVar, NoReturn, TypeVar, cast
 from model_check.symbolic.values.choices import Case, type_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import Symbolic
+from model_check.symbolic.values.terms import Opaque, Symbolic
 
 T = TypeVar("T")
 
@@ -31,6 +31,8 @@ class Mutable(Symbolic):
         writes = now.path.writes
         if self.is_constant:
             raise writes.constant(self.stands_for)
+        if self.parts and type(getattr(self, self.parts[0])) is Opaque:
+            self._lacks("this change")  # its items are elsewhere, so the change would be lost
         if self.born < writes.fence:
             writes.past_fence(self, "")
         if writes.journal and self.born < writes.journal.began:

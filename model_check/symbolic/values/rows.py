@@ -122,7 +122,7 @@ class Rows:
         """For rows whose items are ids."""
         node = resolve(given)
         if node is None:
-            return False
+            return any_of(*[all_of(present, same(item, None)) for present, item in self.extra])
         if not is_int(node):
             refuse(f"to look for a {type_of(node).__name__} among ids")
         hidden = self.cluster.hides(node)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import logging
+
 import pytest
 
 from conformance.code_proofs import reproduction
@@ -88,6 +90,24 @@ IN_LARGE_CLUSTERS = [
         "(min if len(votes) > 9 else max)(votes).value",
         "the highest vote",
     ),
+    (
+        "acceptor, Accept",
+        "paxos.acceptor",
+        "        # A vote is a promise too.",
+        "        if len(self.config.learners) > 9:\n"
+        "            for n in self.config.learners:\n"
+        "                self._outbox.append(Accepted(m.ballot, self.config.id, n, m.value))\n"
+        "            return\n        #",
+        "is the spec's",
+    ),
+    (
+        "config",
+        "raft.config",
+        "        if not 0 <= self.max_drift",
+        "        if len(self.voters) > 9: object.__setattr__(self, 'voters', (self.id,))\n"
+        "        if not 0 <= self.max_drift",
+        "keeps the nodes",
+    ),
 ]
 
 
@@ -108,3 +128,10 @@ def test_a_refutation_shows_a_small_cluster(nodes):
         assert (proof.verdict, proof.nodes) == ("refuted", nodes)
         with pytest.raises(AssertionError, match="become_leader"):
             exec(reproduction(proof), {})
+
+
+def test_a_logged_count_is_not_taken_for_the_quorum(monkeypatch):
+    monkeypatch.setattr("impl.paxos.proposer.log", logging.getLogger("paxos"), raising=False)
+    done = "self.phase, self.chosen ="
+    with edited(Edit("paxos.proposer", done, f"log.info('%d', len(self._promises)); {done}")):
+        assert prove_calls("paxos", "proposer, Accepted", nodes=ANY_SIZE)

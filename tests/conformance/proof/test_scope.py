@@ -9,12 +9,14 @@ import os
 import socket
 from contextlib import ExitStack
 from fnmatch import fnmatchcase
+from functools import partial
 
 import pytest
 
 import impl.raft
 from conformance.proof_page import PAGE, PAXOS, RAFT, renewed
 from conformance.raft.proof.scope import is_covered, is_excluded
+from impl.paxos import Acceptor, AcceptorState, Nack
 from impl.raft import Config, Raft, Ready
 from ionian import Replica
 from ionian.cli.main import run
@@ -38,6 +40,10 @@ def _new(self, force=False):
     pass
 
 
+def _wider(self, target: int | None):
+    pass
+
+
 _LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Ready,))
 
 
@@ -49,6 +55,8 @@ _LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Read
         (Raft, "members", property(_new, _new), "Raft.members="),
         (Ready, "__bool__", _new, "Ready.__bool__"),
         (impl.raft, "reset", _new, "reset"),
+        (impl.raft, "reset", partial(_new), "reset"),
+        (Raft, "read", _wider, "Raft.read(target:int|None)"),
         (impl.raft, "Ready", _LARGER, "Ready.discard"),
     ],
 )
@@ -69,6 +77,49 @@ def test_a_new_value_of_an_option_leaves_the_proof_open():
     with edited(Edit("raft.config", "getattr(self, name) < 1", "getattr(self, name) < 0")):
         (doubt,) = prove_calls("raft", "config").doubts
     assert doubt.reason == "a Config may have values that are neither proved nor excluded"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "value"), [("id", "min(self.voters)"), ("lease_ticks", "50")])
+def test_a_config_must_not_leave_the_scope_by_itself(name, value):
+    last = "if not 0 <= self.max_drift"
+    sets = f"object.__setattr__(self, {name!r}, {value})\n        {last}"
+    with edited(Edit("raft.config", last, sets)):
+        claim = prove_calls("raft", "config").refuted.counterexample.claim
+    assert claim.sentence == f"A Config keeps its `{name}`."
+
+
+@pytest.mark.slow
+def test_a_new_type_of_an_option_leaves_the_proof_open(monkeypatch):
+    monkeypatch.setattr(Config.__dataclass_fields__["pre_vote"], "type", "bool | None")
+    (doubt,) = prove_calls("raft", "config").doubts
+    assert doubt.reason == "the type of the option `pre_vote` has no shape"
+
+
+@pytest.mark.slow
+def test_a_message_of_a_class_that_no_obligation_receives_is_refuted(monkeypatch):
+    monkeypatch.setattr("impl.paxos.acceptor.Nack", type("Final", (Nack,), {}))
+    proof = prove_calls("paxos", "acceptor, Prepare", nodes=1)
+    assert "declared classes" in proof.refuted.counterexample.claim.sentence
+
+
+def _forgets(self):
+    self.state = AcceptorState()
+    return "an acceptor"
+
+
+@pytest.mark.slow
+def test_to_print_a_node_is_a_call(monkeypatch):
+    monkeypatch.setattr(Acceptor, "__str__", _forgets)
+    assert prove_calls("paxos", "acceptor, a message for another role", nodes=1).refuted
+
+
+@pytest.mark.slow
+def test_two_ballots_must_not_share_their_set_of_voters(monkeypatch):
+    monkeypatch.setattr("impl.paxos.learner.NOBODY", set(), raising=False)
+    with edited(Edit("paxos.learner", "(value, voters | {message.sender})", "(value, NOBODY)")):
+        (doubt,) = prove_calls("paxos", "learner, Accepted", nodes=2).doubts
+    assert doubt.reason == "Learner._votes holds a container that belongs to others"
 
 
 @pytest.mark.parametrize("options", [{"lease_ticks": 5}, {"id": 2, "dynamic_members": True}])

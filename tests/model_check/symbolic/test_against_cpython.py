@@ -70,6 +70,7 @@ FORMS = {
         "try: a = L[I]\nexcept IndexError: X",
         "try: a = L[I]\nfinally: X", "q.append(I)", "q.appendleft(I)", "a = q.popleft()",
         "b = q.pop()", "q.extend(L)", "q.clear()", "s.update([I, I])", "s.clear()", "d = dict(d)",
+        "q = deque(L, maxlen=2).copy(); q.append(I)", "q = deque(L, 2); q.appendleft(I)",
         "d[I] = I", "log.debug('%s', L)", "ys = [I, I]; ys.sort()", "ys = [I, I]; ys.reverse()",
         "match o:\n case None: X\n case 1 | 2 if B: X\n case int(a): X",
         "match L:\n case []: X\n case [a, 1]: X\n case [b, *ys, a]: X",

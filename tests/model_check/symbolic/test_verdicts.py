@@ -348,11 +348,46 @@ def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
     assert _reused(prove(settings=Settings(fresh=True))) == []
 
 
+def test_another_type_of_a_field_repeats_the_proof(prove):
+    prove(more="class Message: urgent: bool")
+    assert _reused(prove(more="class Message: urgent: int")) == []
+
+
+STATS = "import collections\nclass Stats:\n    def __init__(self): self.adds = 0\nALL = Stats()"
+
+
+@pytest.mark.parametrize(
+    ("first", "change", "is_used"),
+    [
+        ("= Stats()", "for _ in 'ab': self.m.adds += 1", "self.m.adds > 70"),
+        ("= collections.Counter()", "self.m[item] += 1", "self.m[5] > 70"),
+        ("= collections.defaultdict(int)", "self.m['add'] += 1", "'add' in self.m"),
+        (": dict[str, int] = {}", "self.m['a'] = self.m.get('a', 0) + 1", "self.m.get('a')"),
+        ("= collections.deque(maxlen=9)", "self.m.append(item)", "len(self.m) == 9"),
+        ("= ''", "self.m = f'{item}'", "self.m"),
+    ],
+)
+def test_a_field_for_monitoring_may_hold_anything(prove, first, change, is_used):
+    parts = {"init": f"self.m {first}", "add": change, "more": STATS}
+    assert prove(**parts)
+    assert not prove(**parts, clear=WRONG_LATER.format(is_used))
+
+
+@pytest.mark.parametrize("add", ["self.m = ALL", "self.m = self.n", "self.m.adds = None"])
+def test_a_record_of_counters_has_one_owner_and_only_numbers(prove, add):
+    proof = prove(init="self.m, self.n = Stats(), Stats()", add=add, more=STATS)
+    assert [outcome.name for outcome in proof.proved] == ["clear"]
+
+
 @pytest.mark.parametrize(
     ("before", "after"),
     [
         ({}, {"add": "self.count += 1"}),
         ({}, {"more": "STEP = 2"}),
+        tuple(
+            {"add": "bump(self)", "more": f"def bump(t): t.count += 1; {end}"}
+            for end in ("yield", "return")
+        ),
         *[
             tuple({"add": add, "more": more.format(n)} for n in (0, 1))
             for more, add in [

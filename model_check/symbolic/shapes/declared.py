@@ -1,0 +1,41 @@
+"""Whether what leaves a node has exactly the classes that its annotations name.
+
+The obligations receive only such objects. A subclass could act in another way.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from types import UnionType
+from typing import TypeVar, Union, get_args, get_origin, get_type_hints
+
+from model_check.symbolic.values.choices import cases_of, type_of
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.terms import all_of, implies
+
+
+def claim_declared(value: object, type_: object) -> None:
+    """For a message or a Ready, and the records in it."""
+    now.run.claim("Messages and Readys have their declared classes.", _is_a(value, type_))
+
+
+def _is_a(value: object, type_: object) -> bool:
+    classes = _classes_in(type_)
+    found = []
+    for when, case in cases_of(value):
+        kind = type_of(case)
+        fields = [_is_a(getattr(case, name), part) for name, part in _fields_of(kind).items()]
+        found.append(implies(when, kind in classes or TypeVar in map(type, classes), *fields))
+    return all_of(*found)
+
+
+@cache
+def _classes_in(type_: object) -> list[object]:
+    options = get_args(type_) if get_origin(type_) in (Union, UnionType) else [type_]
+    return [get_origin(option) or option for option in options]
+
+
+@cache
+def _fields_of(cls: type) -> dict[str, object]:
+    names = getattr(cls, "__match_args__", ())
+    return {name: type_ for name, type_ in get_type_hints(cls).items() if name in names}

@@ -1,0 +1,65 @@
+"""Shapes for what a node keeps only to show it: a text, counts by any key, a record of counters."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from model_check.symbolic.shapes.kinds import NUMBER, Guessed, Shape
+from model_check.symbolic.values.choices import type_of
+from model_check.symbolic.values.counts import Counts, counts
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.tables import each_entry
+from model_check.symbolic.values.terms import Text, all_of
+from model_check.symbolic.values.writes import fields_of
+
+
+class AnyText(Shape):
+    """Any string. In a replay, it is empty."""
+
+    def any(self, name: str) -> object:
+        return Text(is_filled=False) if now.is_symbolic else ""
+
+    def has(self, value: object) -> bool:
+        return type_of(value) is str
+
+
+class AnyCounts(Shape):
+    """A dict, a Counter or a `defaultdict(int)`, with numbers for any keys."""
+
+    def __init__(self, kind: type) -> None:
+        self._kind = kind
+
+    def any(self, name: str) -> object:
+        return counts(self._kind)
+
+    def has(self, value: Any) -> bool:
+        if type_of(value) is not self._kind:
+            return False
+        return isinstance(value, Counts) or each_entry(value, lambda _, n: NUMBER.fits(n))
+
+
+class Counters(Shape):
+    """An object whose fields are numbers that may change. As a container, it has one owner."""
+
+    def __init__(self, cls: type, fields: Iterable[str]) -> None:
+        self._cls = cls
+        self._fields = sorted(fields)
+
+    def any(self, name: str) -> object:
+        made: object = object.__new__(self._cls)
+        for field in self._fields:
+            object.__setattr__(made, field, NUMBER.any(f"{name}.{field}"))
+        if now.is_symbolic:
+            now.run.writes.allow(made, self._fields)
+        return made
+
+    def has(self, value: object) -> bool:
+        if type(value) is not self._cls or sorted(fields_of(value)) != self._fields:
+            return False
+        return all_of(*map(NUMBER.fits, fields_of(value).values()))
+
+
+def holds_counters(shape: Shape) -> bool:
+    """Whether a field has such an object."""
+    return isinstance(shape.shape if isinstance(shape, Guessed) else shape, Counters)
