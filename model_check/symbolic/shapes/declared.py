@@ -24,7 +24,8 @@ def _is_a(value: object, type_: object) -> bool:
     found = []
     for when, case in cases_of(value):
         kind = type_of(case)
-        fields = [_is_a(getattr(case, name), part) for name, part in _fields_of(kind).items()]
+        parts = _fields_of(kind) if kind is type(case) else {}  # a model has no fields
+        fields = [_is_a(getattr(case, name), part) for name, part in parts.items()]
         found.append(implies(when, kind in classes or TypeVar in map(type, classes), *fields))
     return all_of(*found)
 

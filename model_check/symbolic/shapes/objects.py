@@ -106,7 +106,7 @@ class Objects:
             free
             for name, shape in self.table_of(shaped).items()
             if type(shape) is Guessed or (name in names and shape is not CONSTANT)
-            for free in _renew(shaped.thing, name, shape, prefix)
+            for free in _renew_all(shaped.thing, name, shape, prefix)
         }
 
     def check(self, *objects: Shaped) -> None:
@@ -144,21 +144,24 @@ def check_listed(thing: object, table: Table) -> None:
         _demand(thing, name, shape.fits(getattr(thing, name)))
 
 
-def _renew(thing: object, name: str, shape: Shape, prefix: str) -> list[tuple[int, str]]:
+def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[tuple[int, str]]:
+    value = shape.any(prefix + name)
+    if not holds_counters(shape):
+        return [renew(thing, name, value)]
+    return [renew(getattr(thing, name), *field) for field in fields_of(value).items()]
+
+
+def renew(thing: object, name: str, value: object) -> tuple[int, str]:
     """A container stays the same object, because a local name may hold it."""
-    old, value = getattr(thing, name), shape.any(prefix + name)
-    if holds_counters(shape):
-        for field, count in fields_of(value).items():
-            setattr(old, field, count)
-        return [(id(old), field) for field in fields_of(old)]
+    old = getattr(thing, name)
     if not isinstance(old, Mutable):
         setattr(thing, name, value)
-        return [(id(thing), name)]
+        return id(thing), name
     if type(old) is not type(value):
-        return []  # it stays as it is, and no round may change it
+        return id(None), ""  # it stays as it is, and no round may change it
     for part in old.parts:
         setattr(old, part, getattr(value, part))
-    return [(id(old), "")]
+    return id(old), ""
 
 
 def _differs(value: object, first: object) -> bool:

@@ -455,6 +455,14 @@ def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(mistake):
 
 
 OF_RELEASE_0_3 = {
+    "an acceptor compares only rounds": (2, {
+        "state.max_bal.proposer": 2, "has state.max_bal": 1, "spec.max_bal[2]": 1,
+        "has spec.max_bal[2]": 1,
+    }),
+    "a proposer keeps the votes of its last ballot": (3, {
+        "state.round": 1, "phase": 3, "ballot.proposer": 3, "has ballot": 1, "1 in _accepted": True,
+    }),
+    "a new acceptor has made a promise": (2, {}),
     "a second vote in a transfer": (3, {"current_term": 1, "voted_for": 2, "m.transfer": True}),
     "a leader commits an entry of an earlier term": (1, {
         "last_index": 4, "log.term()": {0: 0, 1: 1, 4: 3}, "storage.last": 3,

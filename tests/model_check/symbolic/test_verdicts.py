@@ -359,7 +359,7 @@ STATS = "import collections\nclass Stats:\n    def __init__(self): self.adds = 0
 @pytest.mark.parametrize(
     ("first", "change", "is_used"),
     [
-        ("= Stats()", "for _ in 'ab': self.m.adds += 1", "self.m.adds > 70"),
+        ("= Stats()", "self.m.adds += 1", "self.m.adds > 70"),
         ("= collections.Counter()", "self.m[item] += 1", "self.m[5] > 70"),
         ("= collections.defaultdict(int)", "self.m['add'] += 1", "'add' in self.m"),
         (": dict[str, int] = {}", "self.m['a'] = self.m.get('a', 0) + 1", "self.m.get('a')"),
