@@ -11,7 +11,7 @@ from typing import TypeVar, Union, get_args, get_origin, get_type_hints
 
 from model_check.symbolic.values.choices import cases_of, type_of
 from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, implies
+from model_check.symbolic.values.terms import all_of, implies, is_symbolic
 
 
 def claim_declared(value: object, type_: object) -> None:
@@ -24,7 +24,7 @@ def _is_a(value: object, type_: object) -> bool:
     found = []
     for when, case in cases_of(value):
         kind = type_of(case)
-        parts = _fields_of(kind) if kind is type(case) else {}  # a model has no fields
+        parts = {} if is_symbolic(case) else _fields_of(kind)  # a model has no fields
         fields = [_is_a(getattr(case, name), part) for name, part in parts.items()]
         found.append(implies(when, kind in classes or TypeVar in map(type, classes), *fields))
     return all_of(*found)
