@@ -4,6 +4,7 @@
 - `progress`: does it reach its goal in the end, for any cluster size? It uses `prove`.
 - `symbolic`: does a package of Python follow its spec, in every call from every state?
 - `infer`: which lemmas does such a proof need?
+- `study`: why does a property hold, and in which order do its lemmas fall? It uses `prove`.
 - `bounded`: is there a violation within N steps? Are the invariants inductive in a small cluster?
 - `explore`: which states can a small cluster reach, and does a property fail in one?
 - `traces`: did an implementation follow the rules of Raft?

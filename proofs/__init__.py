@@ -28,6 +28,8 @@ Also in this folder:
 - `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
 - `catalogue.py`: what a page of lemmas says, here and in the browser.
 - `progress/`: why Paxos, Multi-Paxos and Raft make progress.
+- `properties/`: the argument for each property, and runs that break it.
+- `named.py`: takes the names of `--lemma` and `--without` in any spelling.
 - `rules/`: each rule in the paper, the spec, the code and the proof.
 - `examples.py`: shows that the lemmas exclude no action.
 """

@@ -12,11 +12,13 @@ from functools import partial
 from typing import Any
 
 from model_check.behaviour.specs import find_protocol
+from model_check.behaviour.trace import Trace, spec_reference
 from model_check.prove.inheritance import Inheritance
 from model_check.prove.ledger import read_ledger, users_of
 from model_check.prove.proof import Proof, check_provable, prove
 from model_check.prove.sort_order import default_order
 from model_check.prove.switched_off import provable_part
+from model_check.study.dominoes import Dominoes, dominoes
 from proofs import SHIPPED, shipped_proof
 from spec.language import Protocol, SpecError
 from spec.language.errors import is_shipped
@@ -109,6 +111,25 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
     if lost := set(proof.theorems) & set(joined.theorems) - known:
         joined.theorems = tuple(name for name in joined.theorems if name not in lost)
     return joined
+
+
+def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:
+    """A shipped spec's proof, or a class with inherited lemmas if they fit, or else the class."""
+    if (name := spec_reference(spec)) in SHIPPED:
+        return shipped_proof(name)
+    try:
+        return with_inherited(lambda: spec)
+    except SpecError:
+        return spec
+
+
+def dominoes_along(run: Trace) -> Dominoes | None:
+    """The order in which a spec's own and inherited lemmas fall. None if none fit the run."""
+    if run.origin.protocol is None:
+        return None
+    proof = with_all_lemmas(type(run.origin.protocol))
+    has_lemmas = any(stated.topic for stated in proof.ir.properties)
+    return dominoes(proof, run, read_ledger(proof)) if has_lemmas else None
 
 
 def _only_for(proof: type[Protocol], refinements: Collection[str]) -> list[str]:

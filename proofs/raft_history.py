@@ -116,5 +116,10 @@ class RaftHistory(Raft):
     def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
         """Whether quorum q has acknowledged term t's log up to i, or still can:
         each member has, or is not yet in a later term.
+
+        An entry is choosable if this holds for its term, its index and some quorum. Its leader may
+        then still commit it, even after a later leader was elected. So the proof of
+        `leader_completeness` shows that all later leaders have every choosable entry. In Figure 8,
+        a majority stores an entry only in a later term, so that entry is not choosable.
         """
         return all(i <= self.acked[v, t] or self.current_term[v] <= t for v in q)

@@ -1,4 +1,4 @@
-"""Writes the pages of lemmas and of rules, and `raft.svg`: run `python -m proofs.study`.
+"""Writes the pages of properties, lemmas and rules, and `raft.svg`: run `python -m proofs.study`.
 
 A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
 uses from the ledger, and which of them it needs from the file of steps. The picture shows Raft's
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 from model_check.prove.graph import proof_graph, to_svg
@@ -16,8 +17,11 @@ from model_check.prove.ledger import ledger_of, read_ledger
 from model_check.prove.needs import Needs
 from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Support
+from model_check.study.markdown import Section
 from proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
 from proofs.catalogue import Entry, Related, anchor, topics
+from proofs.properties import BY_SPEC
+from proofs.properties.cards import property_cards
 from proofs.rules import pages
 from spec.language import IonianError, Protocol
 
@@ -83,6 +87,19 @@ def _listed(related: list[Related]) -> str:
     return ", ".join(links)
 
 
+def guide() -> str:
+    """The text of README.md. The parts between its marks come from the records of properties."""
+    text = README.read_text(encoding="utf-8")
+    for name in BY_SPEC:
+        link = partial(pages.link_to, PROOFS[name])
+        cards = property_cards(PROOFS[name]).values()
+        sections = [Section(card, HERE.parent, link).text() for card in cards]
+        begin, end = f"<!-- written from properties/{name}.py -->", f"<!-- end of {name}.py -->"
+        before, after = text.partition(begin)[0], text.partition(end)[2]
+        text = before + "\n\n".join([begin, *sections, end]) + after
+    return text
+
+
 def picture() -> str:
     """The graph of Raft's lemmas as SVG. A box leads to its section in the page."""
     protocol = PROOFS["raft"]
@@ -97,6 +114,7 @@ def main() -> None:
         page_of(name).write_text(page(name), encoding="utf-8")
     for name in pages.PAGES:
         (HERE / pages.file_of(name)).write_text(pages.page(name), encoding="utf-8")
+    README.write_text(guide(), encoding="utf-8")
     PICTURE.write_text(picture(), encoding="utf-8")
 
 

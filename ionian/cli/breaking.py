@@ -19,6 +19,7 @@ from ionian.cli.common import (
     stats_option,
     workers_option,
 )
+from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
 from ionian.report.check import (
     console,
@@ -37,12 +38,13 @@ from model_check.behaviour.wording import counted, duration, summary_of
 from model_check.explore.removals import Removals
 from model_check.explore.result import Result
 from model_check.explore.rule_removal import (
+    Experiment,
     RemovalResult,
     experiments_for,
     run_experiment,
     with_covering,
 )
-from spec.language import SpecError
+from spec.language import Protocol, SpecError
 from spec.language.errors import did_you_mean
 from spec.language.values import rule_id
 
@@ -63,6 +65,7 @@ from spec.language.values import rule_id
 )
 @boxes_option
 @full_option
+@dominoes_option
 @stats_option
 @engine_option
 @workers_option
@@ -75,6 +78,7 @@ def break_rules(
     cover: bool | None,
     boxes: bool | None,
     full: bool,
+    dominoes: bool | None,
     stats: bool,
     engine: str,
     workers: int,
@@ -89,17 +93,12 @@ def break_rules(
     """
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
+    if dominoes and not rules:
+        raise click.UsageError("--dominoes follows the run of a rule; choose one with --rule RULE")
     protocol = find_protocol(spec)
-    experiments = experiments_for(protocol)
-    wanted, known = {rule_id(r) for r in rules}, [rule_id(e.rule) for e in experiments]
-    for rule in rules:
-        if rule_id(rule) not in known:
-            raise SpecError(
-                f"{protocol.ir.name} has no rule `{rule}` to remove; "
-                f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
-            )
-    chosen = [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
-    chosen = [replace(experiment, boxes=boxes is not False) for experiment in chosen]
+    chosen = [
+        replace(experiment, boxes=boxes is not False) for experiment in _chosen(protocol, rules)
+    ]
     if (cover := cover_of(cover, boxes)) is not None:
         chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
     report.follows = len(chosen) == 1
@@ -114,6 +113,7 @@ def break_rules(
                 break
             if rules:
                 print_result(console(), removal.result, full=full, stats=stats)
+                show_dominoes(removal.result.trace, dominoes)
                 print_next(console(), after_counterexample(html_file))
             else:
                 _print(spec, removal, stats, engine, cover)
@@ -136,6 +136,19 @@ def break_rules(
     else:
         _sum_up(removals)
     return EXIT_STATUS[removals.verdict]
+
+
+def _chosen(protocol: type[Protocol], rules: tuple[str, ...]) -> list[Experiment]:
+    """The experiments for some rules, or for all."""
+    experiments = experiments_for(protocol)
+    wanted, known = {rule_id(r) for r in rules}, [rule_id(e.rule) for e in experiments]
+    for rule in rules:
+        if rule_id(rule) not in known:
+            raise SpecError(
+                f"{protocol.ir.name} has no rule `{rule}` to remove; "
+                f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
+            )
+    return [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
 
 
 def _print_violated(result: Result, full: bool) -> None:

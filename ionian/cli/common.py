@@ -16,6 +16,7 @@ from typing import Any
 import click
 
 from ionian.cli.clashes import without_clashes
+from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import result_options, together, write_counterexample, write_json
 from ionian.cli.long_search import former_defaults
 from ionian.report.check import console, print_next
@@ -35,7 +36,7 @@ from model_check.behaviour.trace import (
 from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
 from model_check.explore.check import ENGINES
 from model_check.explore.reduction.messages import is_eager_by_default
-from spec.language import IonianError, Protocol, Scope, ScopeError, ir
+from spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ir
 from spec.language.context import QuorumSystem
 from spec.language.errors import did_you_mean
 from spec.language.optional_parts import sizes_of_parts
@@ -383,6 +384,7 @@ class Output:
     json_file: Path | None
     itf_file: Path | None
     html_file: Path | None
+    dominoes: bool | None = None
 
     def finish(
         self,
@@ -403,6 +405,7 @@ class Output:
                 write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         write_json(self.json_file, as_json(result))
         print_report(console(), result, full=self.full, stats=self.stats)
+        show_dominoes(result.trace, self.dominoes)
         print_next(
             console(), next_step if result.trace is None else after_counterexample(self.html_file)
         )
@@ -420,7 +423,7 @@ def output_options(command: Callable[..., int]) -> Callable[..., int]:
         output = Output(**{field.name: options.pop(field.name) for field in fields(Output)})
         return command(output=output, **options)
 
-    return together(full_option, stats_option, result_options)(with_output)
+    return together(full_option, dominoes_option, stats_option, result_options)(with_output)
 
 
 def build(
@@ -452,7 +455,19 @@ def build(
         if size > largest:
             found = f"{scope_option(name, cls)} {size} is too large for any search"
             raise ScopeError(f"{found}; the greatest number is {largest}")
-    return cls(scope, without=tuple(without), quorums=read_quorums(cls, quorum_texts, scope))
+    rules = tuple(_rule_named(cls, name) for name in without)
+    return cls(scope, without=rules, quorums=read_quorums(cls, quorum_texts, scope))
+
+
+def _rule_named(cls: type[Protocol], name: str) -> str:
+    try:
+        return cls.rule_named(name)
+    except SpecError:
+        from proofs.named import rule_for_search  # noqa: PLC0415  # reads the proof, imports Z3
+
+        if rule := rule_for_search(cls, name):
+            return rule
+        raise
 
 
 def read_quorums(

@@ -13,26 +13,20 @@ from typing import Any
 import click
 
 from ionian.cli.common import byte_size, stats_option
+from ionian.cli.dominoes import show_dominoes
 from ionian.cli.files import json_option, output_option, write_json
 from ionian.cli.prove_progress import explain, list_stages, prove_theorems
-from ionian.cli.rules import explain_rule, rule_called
 from ionian.cli.suggesting import suggest_lemmas
+from ionian.cli.why import Explainer
 from ionian.former.options import resume_option, smt_option
 from ionian.report.check import console
-from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
 from ionian.report.proof import print_proof
-from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.prove.proof import Proof, Selection
 from model_check.prove.prover import Discharge, Limits
-from model_check.prove.switched_off import provable_part
-from model_check.prove.why import why as explain_lemma
 from proofs import find_proof
-from proofs.inherited import prove_with_inherited, with_inherited
-from proofs.rules.card import rule_names
-from spec.former_names import present_name
-from spec.language import Protocol, SpecError
+from proofs.named import prove_named
 
 _ALL_LEMMAS = "*"
 """The value of `--why` if no name follows it."""
@@ -82,8 +76,8 @@ class ProveCommand(click.Command):
     metavar="[NAME]",
     is_flag=False,
     flag_value=_ALL_LEMMAS,
-    help="Explain a lemma or a rule instead of proving, and show what goes wrong without it. "
-    "Without a name, list the lemmas and the rules.",
+    help="Explain a property, a lemma, a rule or a definition instead of proving. The paper's "
+    "words work, too. Without a name, list the names.",
 )
 @click.option(
     "--action",
@@ -98,8 +92,8 @@ class ProveCommand(click.Command):
 @click.option(
     "--without",
     multiple=True,
-    metavar="RULE",
-    help="Remove a rule of the protocol (may be repeated); the proof should fail.",
+    metavar="NAME",
+    help="Remove a rule or a lemma (may be repeated), and show what is then left open.",
 )
 @click.option(
     "--seed",
@@ -174,8 +168,8 @@ def prove(
 ) -> int:
     """Prove a spec for clusters of any size.
 
-    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `any-raft`, `voting`, or
-    path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
+    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `durable-raft`, `any-raft`, `voting`,
+    or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
     every lemma, and that every action preserves every lemma. Each such pair of an action and a
     lemma is an obligation. A subclass of a shipped spec gets the lemmas of that spec's proof.
 
@@ -201,9 +195,7 @@ def prove(
     if why is not None:
         others = {**parts, **files, "--suggest": suggesting}
         _refuse(others, "--why explains one lemma of the whole proof")
-        if why == _ALL_LEMMAS:
-            return (list_stages if of_progress else _list_lemmas)(spec, json_file)
-        return (explain if of_progress else _explain)(spec, why, alone, json_file)
+        return _explain(Explainer(spec, alone, stats, json_file), why, of_progress)
     if suggesting:
         reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
         _refuse({**parts, **files, "--json": json_file}, reason)
@@ -214,11 +206,10 @@ def prove(
         run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
         return run(spec, theorems=lemmas, without=without, json_file=json_file)
     load = functools.partial(find_proof, spec)
-    lemmas = tuple(present_name(name, [p.name for p in load().ir.properties]) for name in lemmas)
     more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
     with live_line(console(stderr=True), "starting the solvers") as show:
         progress = _counting(show, more_may_follow)
-        proof = prove_with_inherited(
+        proof = prove_named(
             load,
             selection=Selection(lemmas, actions),
             without=without,
@@ -230,7 +221,17 @@ def prove(
     if graph_file is not None or smt_folder is not None:
         _write_files(proof, graph_file, smt_folder)
     print_proof(console(), proof, stats)
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        show_dominoes(proof.cross_check.refutation.trace, None)
     return EXIT_STATUS[proof.verdict]
+
+
+def _explain(asked: Explainer, name: str, of_progress: bool) -> int:
+    if not of_progress:
+        return asked.list_names() if name == _ALL_LEMMAS else asked.explain(name)
+    if name == _ALL_LEMMAS:
+        return list_stages(asked.spec, asked.json_file)
+    return explain(asked.spec, name, asked.limits, asked.json_file)
 
 
 def _refuse(options: Mapping[str, object], reason: str) -> None:
@@ -253,36 +254,6 @@ def _counting(
         show(f"{found[True]} of {count} obligations proved{rest}")
 
     return progress
-
-
-def _with_all_lemmas(spec: str) -> type[Protocol]:
-    """The class for `--why`: with inherited lemmas, if they fit."""
-    own = find_proof(spec)
-    try:
-        return with_inherited(lambda: own)
-    except SpecError:
-        return own
-
-
-def _list_lemmas(spec: str, json_file: Path | None) -> int:
-    """`--why` without a name."""
-    proof = provable_part(functools.partial(_with_all_lemmas, spec))
-    topics, rules = lemmas_by_topic(proof), list(rule_names(proof))
-    write_json(json_file, {"spec": proof.ir.name, "topics": topics, "rules": rules})
-    print_lemmas(console(), spec, topics, rules)
-    return 0
-
-
-def _explain(spec: str, lemma: str, limits: Limits, json_file: Path | None) -> int:
-    """`--why`. The status is that of an open proof if an obligation that it tried is open."""
-    proof = _with_all_lemmas(spec)
-    if (rule := rule_called(proof, lemma)) is not None:
-        return explain_rule(proof, rule, json_file)
-    with live_line(console(stderr=True), "looking at the proof"):
-        found = explain_lemma(functools.partial(_with_all_lemmas, spec), lemma, limits)
-    write_json(json_file, found.to_json())
-    print_why(console(), found)
-    return EXIT_STATUS["not_proved"] if found.open else 0
 
 
 def _write_files(proof: Proof, graph_file: Path | None, smt_folder: Path | None) -> None:

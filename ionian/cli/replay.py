@@ -9,6 +9,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.cli.common import full_option, read_trace
+from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, write_counterexample
 from ionian.report.check import console, print_explanation, print_images, print_origin, print_trace
 from model_check.behaviour.trace import Trace, first_wrong_step
@@ -21,8 +22,9 @@ from spec.language import Protocol
 @click.command()
 @click.argument("file", type=click.Path())
 @full_option
+@dominoes_option
 @html_option
-def replay(file: str, full: bool, html_file: Path | None) -> int:
+def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None) -> int:
     """Check a saved counterexample step by step, and show it.
 
     FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
@@ -49,6 +51,7 @@ def replay(file: str, full: bool, html_file: Path | None) -> int:
             soft_wrap=True,
         )
         return 1
+    show_dominoes(trace, dominoes)
     write_counterexample(None, html_file, protocol, trace)
     out.print(
         Text(

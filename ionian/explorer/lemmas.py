@@ -1,25 +1,26 @@
 """The proof of the explored protocol:
-the page of its lemmas, and which lemma a run breaks first.
+the page of its lemmas, and the order in which a run breaks them.
 """
 
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
 from ionian.report.why import where_false
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Trace, spec_reference
+from model_check.behaviour.trace import Origin, Trace, spec_reference
 from model_check.behaviour.wording import summary_of
 from model_check.prove.needs import Needs
-from model_check.prove.wrong_steps import truth
-from proofs import SHIPPED, shipped_proof
-from proofs.catalogue import Related, entry, topics
-from spec.language import IonianError, Protocol, Scope, SpecError, State, Step
+from model_check.study.dominoes import Ledger, dominoes, first_false
+from proofs import SHIPPED
+from proofs.catalogue import PROVED, Related, entry, topics
+from proofs.inherited import shipped_base, with_all_lemmas
+from proofs.properties.cards import property_cards
+from spec.language import IonianError, Protocol, State, Step
 
-_KEPT_CLUSTERS, _KEPT_STEPS = 32, 4000
+_KEPT_RUNS = 64
 
 
 @dataclass(frozen=True)
@@ -38,24 +39,25 @@ class FirstFalse:
 
     at: int
     lemmas: tuple[FalseLemma, ...]
+    later: dict[int, list[str]]
+    """The names that turn false in each later step."""
 
 
 class Lemmas:
-    """The lemmas of a protocol: its own, or those of the proof that is shipped for it."""
+    """The lemmas of a protocol: its own, or those of the proof that is shipped for its base."""
 
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
         spec = type(protocol)
         self.shipped = spec_reference(spec) if spec_reference(spec) in SHIPPED else ""
-        self.exist = bool(self.shipped) or any(prop.topic for prop in spec.ir.properties)
-        self._cluster = lru_cache(_KEPT_CLUSTERS)(self._build)
-        self._after = lru_cache(_KEPT_STEPS)(_step)
-        self._false = lru_cache(_KEPT_STEPS)(_false_in)
+        has_own = any(prop.topic for prop in spec.ir.properties)
+        self.exist = bool(self.shipped or has_own or shipped_base(spec))
+        self._falls = lru_cache(_KEPT_RUNS)(self._find_falls)
 
     @cached_property
     def proof(self) -> type[Protocol]:
         """The class with the lemmas. Reading a shipped one takes a while, so it waits until now."""
-        return shipped_proof(self.shipped) if self.shipped else type(self.protocol)
+        return with_all_lemmas(type(self.protocol))
 
     @cached_property
     def needs(self) -> Needs:
@@ -64,9 +66,15 @@ class Lemmas:
 
     @cached_property
     def page(self) -> dict[str, Any]:
-        """The contents of the template with all lemmas."""
+        """The contents of the template with all properties and lemmas."""
+        by_topic, cards = topics(self.needs), property_cards(self.proof)
         return {
-            "topics": topics(self.needs),
+            "cards": cards,
+            "runs": {name: list(card.runs()) for name, card in cards.items()},
+            "base": next((card.spec for card in cards.values() if card.spec != self.shipped), ""),
+            "entries": {found.name: found for each in by_topic.values() for found in each},
+            "others": [found for found in by_topic.get(PROVED, ()) if found.name not in cards],
+            "topics": {topic: each for topic, each in by_topic.items() if topic != PROVED},
             "reference": self.shipped or spec_reference(self.proof),
             "has_ledger": bool(self.needs.outcomes),
         }
@@ -79,43 +87,25 @@ class Lemmas:
                 return {word: relations[word] for word in ("Needs", "Uses") if word in relations}
         return {}
 
-    def first_false(self, protocol: Protocol, trace: Trace) -> FirstFalse | None:
-        """Take the steps of a run again with the proof's history variables, until a lemma fails."""
-        cluster = self._cluster(protocol)
-        starts = cluster.initial_states()
-        state = next(
-            (s for s in starts if all(s[name] == value for name, value in trace.initial.items())),
-            None,
-        )
-        for at in range(len(trace.steps) + 1):
-            if state is None:
-                break
-            if false := self._false(cluster, state):
-                return FirstFalse(at, false)
-            if at < len(trace.steps):
-                state = self._after(cluster, state, trace.steps[at][0])
-        return None
+    def first_false(self, protocol: Protocol, trace: Trace, broken: str = "") -> FirstFalse | None:
+        """Which lemmas a run breaks first, and which follow until the property `broken` does."""
+        run = replace(trace, origin=Origin.of(protocol))
+        end = first_false(run, broken)
+        return self._falls(protocol, trace.initial, trace.steps[:end], broken)
 
-    def _build(self, protocol: Protocol) -> Protocol:
-        if not self.shipped:
-            return protocol
-        scope = Scope(**protocol.scope.sizes)
-        return self.proof(scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
-
-
-def _step(cluster: Protocol, state: State, step: Step) -> State | None:
-    """The state after a step. Without a rule, a history variable may have no value there."""
-    with suppress(SpecError):
-        if isinstance(after := outcome(cluster, state, step), State):
-            return after
-    return None
-
-
-def _false_in(cluster: Protocol, state: State) -> tuple[FalseLemma, ...]:
-    """The false invariants, with those that only follow from others at the end."""
-    false = [p for p in cluster.ir.of_kind("invariant") if truth(cluster, p, (state,)) is False]
-    false.sort(key=lambda prop: (prop.name in cluster.theorems, not prop.topic))
-    return tuple(
-        FalseLemma(p.name, summary_of(p.doc), *where_false(cluster, p.name, (state,)))
-        for p in false
-    )
+    def _find_falls(
+        self, protocol: Protocol, initial: State, steps: tuple[tuple[Step, State], ...], broken: str
+    ) -> FirstFalse | None:
+        ledger: Ledger = {}
+        with suppress(IonianError):  # the page of lemmas reports a damaged file
+            ledger = self.needs.outcomes
+        found = dominoes(self.proof, Trace(Origin.of(protocol), initial, steps, broken), ledger)
+        if found is None or not found.falls:
+            return None
+        at = found.falls[0].step
+        docs = {stated.name: summary_of(stated.doc) for stated in self.proof.ir.properties}
+        names = [fall.lemma for fall in found.falls if fall.step == at]
+        states = found.run.states[: at + 1]
+        false = (FalseLemma(n, docs[n], *where_false(found.proof, n, states)) for n in names)
+        later = {step: fallen for step, fallen in found.by_step().items() if step > at}
+        return FirstFalse(at, tuple(false), later)

@@ -42,17 +42,21 @@ class RuleCards:
     def shown(self) -> list[ShownCard]:
         """All cards."""
         return [
-            ShownCard(card, _captions(card.run), self._address(card.run))
+            ShownCard(card, _captions(card.run), self.address(card.run))
             for card in cards(self._lemmas.needs)
         ]
 
-    def _address(self, run: Trace | None) -> Address | None:
+    def address(self, run: Trace | None) -> Address | None:
+        """Where the explorer shows a stored run. None if its protocol cannot take the steps."""
         usual = self._behaviours.usual
         if run is None or run.origin.quorums:  # an address cannot name other quorums
             return None
         sizes = {**usual.scope.sizes, **run.origin.scope.sizes}
         root = Address(tuple(sizes.items()), run.origin.without)
-        found = self._behaviours.address_of(root, run.initial, [step for step, _ in run.steps])
+        if not dict(usual.ir.rules).keys() >= set(root.without):
+            return None
+        initial = self._behaviours.trace(root).initial  # a proof's states have more variables
+        found = self._behaviours.address_of(root, initial, [step for step, _ in run.steps])
         return found if found.length == len(run.steps) else None
 
 

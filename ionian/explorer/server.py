@@ -212,7 +212,7 @@ class Site:
                 f"{self.protocol.ir.name} has no lemmas; "
                 "docs/prove-a-spec.md shows how to write them"
             )
-        return self.page("lemmas.html", **self.lemmas.page)
+        return self.page("lemmas.html", address_of=self.rule_cards.address, **self.lemmas.page)
 
     async def all_rules(self, request: Request) -> Response:
         """A card for each rule of the protocol."""

@@ -76,9 +76,9 @@ def proof_view(
     """What the proof says about broken properties: their lemmas, and the first false lemma."""
     if not broken or not lemmas.exist:
         return {"lemmas_of": {}, "first_false": None}
-    first = lemmas.first_false(behaviours.protocol(address), behaviours.trace(address))
-    rows = behaviours.diagram(address.go(address.length)).rows
     names = [truth.explanation.property for truth in broken if truth.explanation]
+    first = lemmas.first_false(behaviours.protocol(address), behaviours.trace(address), names[0])
+    rows = behaviours.diagram(address.go(address.length)).rows
     return {
         "lemmas_of": {name: lemmas.below(name) for name in names},
         "first_false": first,

@@ -67,6 +67,8 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
         search = f"ionian check {_reference(proof.protocol)} --thorough{removed}"
         command = f"to look for a run that goes wrong: {search}"
+    if proof.without_lemmas and proof.open:
+        command = f"to see what the lemma is for: --why {proof.without_lemmas[0]}"
     if proof.verdict == "partly_proved":
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
@@ -87,7 +89,7 @@ def _change(proof: Proof, action: str) -> str:
 
 def _find_lemmas(proof: Proof) -> str:
     """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
-    if proof.verdict != "not_proved" or proof.without or proof.stopped:
+    if proof.verdict != "not_proved" or proof.without or proof.without_lemmas or proof.stopped:
         return ""
     if _inherited_lemmas(proof):
         return "if there is none: add or restate a lemma (docs/write-a-variant.md)"

@@ -94,7 +94,7 @@ def prove(
         spec: The class with the lemmas.
         lemmas: Prove only these lemmas or properties, and the lemmas that they need.
         actions: Check only the steps of these actions. The best verdict is then `partly_proved`.
-        without: Remove these rules of the protocol. The proof should fail.
+        without: Remove these rules or lemmas. The proof should fail.
         timeout: Seconds for one query to the solver.
         seed: The solver's random seed.
 
@@ -104,11 +104,11 @@ def prove(
     """
     from ionian.report.proof import print_proof  # noqa: PLC0415  # imports Z3
     from model_check.prove import processes, proof, prover  # noqa: PLC0415  # likewise
-    from proofs.inherited import prove_with_inherited  # noqa: PLC0415  # likewise
+    from proofs.named import prove_named  # noqa: PLC0415  # likewise
 
     _check_spec(spec)
     _check_limits(timeout, seed)
-    found = prove_with_inherited(
+    found = prove_named(
         lambda: spec,
         selection=proof.Selection(_names("lemmas", lemmas), _names("actions", actions)),
         without=_names("without", without),

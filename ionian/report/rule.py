@@ -3,25 +3,30 @@
 from __future__ import annotations
 
 import textwrap
+from collections.abc import Iterable
 
 from rich.console import Console
 from rich.text import Text
 
 from ionian.report.check import print_next, put
+from ionian.report.dominoes import print_dominoes
 from ionian.report.lanes import print_lanes
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.wording import counted
+from model_check.study.dominoes import Dominoes
 from proofs.rules.card import ASSUMED, Card, place_of
 from proofs.rules.excerpts import Excerpt
 
 
-def print_card(out: Console, card: Card) -> None:
+def print_card(out: Console, card: Card, fallen: Dominoes | None = None) -> None:
     """Print the run first and the rule last, so that the rule stays on the screen."""
     run, record = card.run, card.record
     if run is not None and run.origin.protocol is not None:
         steps = counted(len(run.steps), "step")
         put(out, f"Run: without the rule, {steps} violate {run.violates}.", 0, style="bold")
         print_lanes(out, diagram(run.origin.protocol, run))
+        if fallen is not None:
+            print_dominoes(out, fallen)
         out.print()
     for excerpt in card.spec:
         _print_excerpt(out, "Spec", excerpt)
@@ -35,7 +40,8 @@ def print_card(out: Console, card: Card) -> None:
         put(out, f"Proof: without the rule, a step of {action} breaks", 0, style="bold")
         put(out, ", ".join(lemmas), 0, first=2)
     out.print()
-    put(out, f"Rule: {card.name}", 0, style="bold")
+    needed = f" (for {', '.join(card.properties)})" if card.properties else ""
+    put(out, f"Rule: {card.name}{needed}", 0, style="bold")
     if record is not None:
         put(out, record.cited, 0, first=2)
         put(out, record.why, 0, first=2)
@@ -44,7 +50,12 @@ def print_card(out: Console, card: Card) -> None:
 
 def _print_excerpt(out: Console, part: str, excerpt: Excerpt) -> None:
     put(out, f"{part}: {excerpt.function} ({place_of(excerpt)})", 0, style="bold")
-    for line in excerpt.lines:
+    print_source(out, excerpt.lines)
+
+
+def print_source(out: Console, lines: Iterable[str]) -> None:
+    """Print lines of Python, indented, and wrapped at the console's width."""
+    for line in lines:
         indent = "  " + " " * (len(line) - len(line.lstrip()))
         is_comment = line.lstrip().startswith("#")
         wrapped = textwrap.wrap(

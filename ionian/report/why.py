@@ -10,7 +10,10 @@ from dataclasses import replace
 from rich.console import Console
 
 from ionian.report.check import put
+from ionian.report.dominoes import print_dominoes
+from ionian.report.lanes import print_lanes
 from model_check.behaviour.explain import body_of, narrow, shown_place
+from model_check.behaviour.lanes import diagram
 from model_check.behaviour.wording import abridged, listed
 from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import ledger_of
@@ -18,6 +21,9 @@ from model_check.prove.needs import Link
 from model_check.prove.obligations import IMPLICATION
 from model_check.prove.why import Why
 from model_check.prove.wrong_steps import Confirmed
+from model_check.study.definitions import helpers_in
+from model_check.study.dominoes import Dominoes
+from model_check.study.record import Property
 from spec.language import Map, Protocol, State, ir
 from spec.language.context import activate
 from spec.language.values import show
@@ -25,14 +31,69 @@ from spec.language.values import show
 _MOST_OPEN = 4
 
 
-def print_why(out: Console, found: Why) -> None:
-    """Print the whole answer. The explanation comes last, so that it stays on the screen."""
+def print_why(
+    out: Console,
+    found: Why,
+    run: Dominoes | None = None,
+    records: Sequence[Property] = (),
+    *,
+    stats: bool = False,
+) -> None:
+    """Print the whole answer. The explanation comes last, so that it stays on the screen.
+
+    A run that shows the lemma's purpose replaces the solver's step, unless `stats` asks for both.
+    """
     stated = found.stated
-    if found.example is None:
-        put(out, _no_example(found), 0)
-    else:
-        _print_example(out, found.example)
+    is_telling = run is not None and (run.effects_of(stated.name) or not found.needed_by)
+    if stats or not is_telling:
+        if found.example is None:
+            put(out, _no_example(found), 0)
+        else:
+            _print_example(out, found.example)
+        out.print()
+    if run is not None:
+        _print_run(out, found, run)
+        out.print()
+    print_place_in_proof(out, found)
     out.print()
+    place = shown_place(stated.place.file, stated.place.line)
+    put(out, f"{stated.name}  ({place})", 0, style="bold")
+    says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
+    for paragraph in filter(None, (says, reason)):
+        put(out, paragraph, 0, first=2)
+    if helpers := helpers_in(stated):
+        put(out, f"its definitions: {', '.join(helpers)}", 0)
+    if claims := [f"{r.name} ({n})" for r in records for n in r.claims_with(stated.name)]:
+        put(out, f"in the argument for: {', '.join(claims)}", 0)
+
+
+def _print_run(out: Console, found: Why, run: Dominoes) -> None:
+    """Print a run from the initial state, up to the first effect of the lemma's fall."""
+    name, trace = found.stated.name, run.run
+    fall, effects = run.fall_of(name), run.effects_of(name)
+    assert fall is not None, "the run was chosen because the lemma falls in it"
+    effect = next((e for e in effects if e.lemma in run.chain()), effects[0] if effects else fall)
+    rules = [f'"{_written(found, rule)}"' for rule in trace.origin.without]
+    cause = f"without {listed(rules)}" if rules else "with quorums that do not intersect"
+    put(out, f"Run: {cause}, step {fall.step} breaks {name}.", 0, style="bold")
+    print_lanes(out, diagram(run.proof, trace.until(effect.step)))
+    condition, values = where_false(run.proof, name, trace.states[: fall.step + 1])
+    put(out, f"After step {fall.step}, this is false{f' for {values}' if values else ''}:", 0)
+    put(out, condition, 2, style="yellow")
+    if effects:
+        action = trace.steps[effect.step - 1][0].action
+        put(out, f"Without {name}, {action} breaks {effect.lemma} (step {effect.step}).", 0)
+    elif fall.causes:
+        print_dominoes(out, run)
+
+
+def _written(found: Why, rule: str) -> str:
+    """A rule in words. The IR lacks an assumption about quorums, since no guard names it."""
+    return dict(found.protocol.ir.rules).get(rule, rule.replace("-", " "))
+
+
+def print_place_in_proof(out: Console, found: Why) -> None:
+    """Print what a lemma needs and what needs it, and where these lists come from."""
     _print_links(out, found)
     if found.open:
         names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
@@ -51,16 +112,6 @@ def print_why(out: Console, found: Why) -> None:
             0,
             style="dim",
         )
-    out.print()
-    says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
-    put(
-        out,
-        f"{stated.name}  ({shown_place(stated.place.file, stated.place.line)})",
-        0,
-        style="bold",
-    )
-    for paragraph in filter(None, (says, reason)):
-        put(out, paragraph, 0, first=2)
 
 
 def _print_links(out: Console, found: Why) -> None:
@@ -89,9 +140,8 @@ def _print_links(out: Console, found: Why) -> None:
                 put(
                     out, f"{'no expression is undefined' if name == DEFINED else name} ({where})", 2
                 )
-    written = dict(found.protocol.ir.rules)
     for rule in found.rules:
-        put(out, f"rests on the rule: {written[rule]}", 0)
+        put(out, f"rests on the rule: {_written(found, rule)}", 0)
 
 
 def _by_lemma(links: Sequence[tuple[str, Link]]) -> Mapping[str, list[Link]]:
@@ -131,6 +181,7 @@ def _print_example(out: Console, found: Confirmed) -> None:
         else f"The other lemmas that {'this step' if found.steps else goal} uses hold"
     )
     put(out, f"CPython confirms this. {others} in state 0.", 0)
+    put(out, "The solver chose state 0; it need not be reachable.", 0, style="dim")
 
 
 def _heading(found: Confirmed) -> str:

@@ -66,4 +66,5 @@ Also in this folder:
 - `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and
   `prove --why`.
 - `wrong_steps.py`, `wrong_step_search.py`: the steps that go wrong without a lemma or a rule.
+- `third_node.py`: shows such a step with three nodes, if it is about majorities.
 """

@@ -23,6 +23,8 @@ from model_check.bounded.refinement import Abstraction
 from model_check.explore.interpreter import RefinementMapping
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
+from model_check.prove.third_node import with_third_node
+from model_check.prove.wrong_steps import Clusters, Confirmed, Question, truth
 from spec.language import Protocol, Scope, State, ir
 from spec.language.protocol import kind_names
 from spec.language.types import SortType
@@ -134,8 +136,25 @@ class SmallClusters:
                     self._steps[number] = _Steps(cluster)
                 found = self._steps[number].find(obligation, ends)
             if found is not None:
-                return SmallStep(sizes, found.to_json())
+                wider = self._with_third_node(cluster, obligation, found)
+                return wider or SmallStep(sizes, found.to_json())
         return None
+
+    def _with_third_node(
+        self, cluster: Protocol, obligation: Obligation, found: Counterexample
+    ) -> SmallStep | None:
+        """The same counterexample with three nodes, if it is about majorities of two."""
+        if found.explanation is None or obligation.action == INITIATION:
+            return None
+        invariants = cluster.ir.of_kind("invariant")
+        holding = [p.name for p in invariants if truth(cluster, p, found.states[:1])]
+        small = Confirmed(Question(obligation), cluster, found.states, found.steps)
+        wide = with_third_node(Clusters(self.protocol, self.without), small, holding)
+        if wide is small:
+            return None
+        reason = explain_failure(wide.cluster, found.goal, wide.states)
+        shown = Counterexample(found.goal, wide.states, wide.steps, reason)
+        return SmallStep(dict(wide.cluster.scope.sizes), shown.to_json())
 
 
 def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:

@@ -108,9 +108,10 @@ class Needs:
         """Where other obligations use a lemma."""
         return [self.link(obligation, name) for obligation in self.users(name)]
 
-    def without_rules(self, name: str | None = None) -> list[Confirmed]:
-        """The known steps that break a lemma (or any) if a rule is removed."""
+    def without_rules(self, name: str | None = None, rule: str | None = None) -> list[Confirmed]:
+        """The known steps that break a lemma (or any) if a rule (or any) is removed."""
         asked = [q for q in dict.fromkeys((*self._recorded, *self._confirmed)) if q.rule]
+        asked = [question for question in asked if rule in (None, question.rule)]
         steps = (self.step(q) for q in asked if name in (None, q.obligation.lemma))
         return [step for step in steps if step is not None]
 

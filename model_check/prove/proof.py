@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
 from model_check.behaviour.gate import Grounds, caveats_of, objection
 from model_check.behaviour.quorum_notes import quorum_axioms
 from model_check.behaviour.redefined import redefinitions
@@ -104,11 +104,14 @@ class Proof(Judged):
     cross_check: CrossCheck | None = None
     """CPython's search of small scopes. An open proof has it only if it found a violation."""
     inherited: Inheritance | None = None
+    without_lemmas: tuple[str, ...] = ()
+    """The lemmas that the user has removed. `protocol` lacks them."""
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the verdict does not cover. An open proof claims nothing, so it has few."""
         found = [*removed_rules(self.protocol, self.without), *left_off(self.protocol)]
+        found += naming("skipped", "removed lemmas", self.without_lemmas, routine=True)
         found += self.inherited.caveats() if self.inherited else ()
         if (grounds := self._grounds()) is not None:
             found += [*caveats_of(grounds), *extent_of(self.protocol, self.selection)]
@@ -160,6 +163,7 @@ class Proof(Judged):
             "assumed": assumptions(self.protocol),
             "switches": [name for name, _ in self.protocol.ir.switches],
             "without": sorted(self.without),
+            **({"without_lemmas": list(self.without_lemmas)} if self.without_lemmas else {}),
             "selected": {
                 "lemmas": list(self.selection.lemmas),
                 "actions": list(self.selection.actions),

@@ -7,8 +7,8 @@ For any other proof, Z3 first discharges the obligations that concern the lemma.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from model_check.behaviour import itf
@@ -16,8 +16,9 @@ from model_check.prove.minimal import Minimizer
 from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import Obligation, obligations_of, untouched
 from model_check.prove.proof import check_provable
-from model_check.prove.prover import Limits, Prover
+from model_check.prove.prover import Discharge, Limits, Prover
 from model_check.prove.switched_off import provable_part
+from model_check.prove.third_node import with_third_node
 from model_check.prove.wrong_steps import Confirmed
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, ir
@@ -43,6 +44,7 @@ class Why:
     example: Confirmed | None
     open: tuple[Obligation, ...]
     from_ledger: bool
+    ledger: Mapping[Obligation, Discharge] = field(default_factory=dict)
 
     def to_json(self) -> dict[str, Any]:
         """The answer as JSON data."""
@@ -72,35 +74,49 @@ def _example(found: Confirmed) -> dict[str, Any]:
     }
 
 
-def why(load: Callable[[], type[Protocol]], name: str, limits: Limits = Limits()) -> Why:
+def why(
+    load: Callable[[], type[Protocol]],
+    name: str,
+    limits: Limits = Limits(),
+    *,
+    is_shipped: bool = False,
+) -> Why:
     """Explain a lemma. Raises SpecError if the proof has none of this name.
 
-    The search for steps and smaller supports ends after about `limits.timeout` seconds.
+    The search for steps and smaller supports ends after about `limits.timeout` seconds. A shipped
+    proof is always answered from its files: tests keep them complete.
     """
-    protocol = provable_part(load)
+    protocol = load() if is_shipped else provable_part(load)
     needs = Needs(protocol)
     name = present_name(name, needs.stated)
     if name not in needs.stated:
         instead = nearest_or(name, needs.stated, f"write one of {', '.join(needs.stated)}")
         raise SpecError(f"{protocol.ir.name} has no lemma or safety property `{name}`; {instead}")
     still_open: list[Obligation] = []
-    missing = set(obligations_of(protocol)) - needs.outcomes.keys()
-    from_ledger = needs.is_recorded and (not missing or missing <= untouched(protocol))
+    from_ledger = is_shipped or is_complete(needs)
     if not from_ledger:
         check_provable(protocol)
         prover = Prover(protocol, frozenset(), limits)
         still_open = _discharge(needs, prover, name)
         _minimize(needs, prover, name)
+    example = needs.example(name)
     return Why(
         protocol,
         needs.stated[name],
         tuple(needs.links_from(name)),
         tuple(needs.links_to(name)),
         tuple(dict.fromkeys(step.question.rule for step in needs.without_rules(name))),
-        needs.example(name),
+        example and with_third_node(needs.clusters, example, needs.assumed(example.question)),
         tuple(still_open),
         from_ledger,
+        needs.outcomes,
     )
+
+
+def is_complete(needs: Needs) -> bool:
+    """Whether a proof's files have all obligations that need a solver."""
+    missing = set(obligations_of(needs.protocol)) - needs.outcomes.keys()
+    return needs.is_recorded and (not missing or missing <= untouched(needs.protocol))
 
 
 def _discharge(needs: Needs, prover: Prover, name: str) -> list[Obligation]:

@@ -16,7 +16,6 @@ from model_check.behaviour import itf
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.explore.interpreter import RefinementMapping
 from model_check.prove.definedness import DEFINED
-from model_check.prove.ledger import ledger_of
 from model_check.prove.obligations import IMPLICATION, Obligation
 from spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir
 
@@ -77,15 +76,16 @@ class Confirmed:
 class Clusters:
     """The small clusters of a proof, each built once."""
 
-    def __init__(self, protocol: type[Protocol]) -> None:
-        self.protocol = protocol
+    def __init__(self, protocol: type[Protocol], without: Collection[str] = ()) -> None:
+        self.protocol, self.without = protocol, tuple(without)
         self._built: dict[tuple[frozenset[tuple[str, int]], str], Protocol] = {}
 
     def of(self, sizes: Mapping[str, int], rule: str) -> Protocol:
         """The protocol at these sizes, without a rule if one is named."""
         key = (frozenset(sizes.items()), rule)
         if key not in self._built:
-            self._built[key] = self.protocol(Scope(**sizes), without=(rule,) if rule else ())
+            without = (*self.without, rule) if rule else self.without
+            self._built[key] = self.protocol(Scope(**sizes), without=without)
         return self._built[key]
 
     def confirm(self, recorded: WrongStep, assumed: Collection[str]) -> Confirmed | None:
@@ -158,8 +158,7 @@ def _fails(cluster: Protocol, goal: str, states: tuple[State, ...]) -> bool:
 
 def steps_file_of(protocol: type[Protocol]) -> Path:
     """The path of a proof's wrong steps, beside its ledger."""
-    ledger = ledger_of(protocol)
-    return ledger.with_name(ledger.name.removesuffix("ledger.json") + "steps.json")
+    return Path(protocol.ir.place.file).with_suffix(".steps.json")
 
 
 def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:

@@ -8,10 +8,14 @@ from typing import Any
 
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import Trace, spec_reference
+from model_check.prove.ledger import read_ledger
 from model_check.prove.needs import Needs
+from model_check.study.dominoes import Dominoes, dominoes
+from proofs import shipped_proof
+from proofs.properties import records_of
 from proofs.rules.excerpts import Excerpt, guards, marks
-from proofs.rules.runs import counterexample
-from spec.language import Protocol
+from proofs.rules.runs import counterexample, of_stories
+from spec.language import Protocol, ir
 from spec.language.values import rule_id
 from spec.rules import Rule, is_shipped, rules_of
 
@@ -40,6 +44,8 @@ class Card:
     """A violation without the rule, which CPython has replayed. None if no run is stored."""
     command: str
     """The command that searches for such a run."""
+    properties: tuple[str, ...] = ()
+    """The properties whose arguments name the rule."""
 
     def to_json(self) -> dict[str, Any]:
         """The card as JSON values."""
@@ -54,11 +60,12 @@ class Card:
             "breaks": self.breaks,
             "violates": run and run.violates,
             "steps": run and [str(step) for step, _ in run.steps],
+            "properties": list(self.properties),
             "command": self.command,
         }
 
 
-def place_of(excerpt: Excerpt) -> str:
+def place_of(excerpt: Excerpt | ir.Place) -> str:
     """The file and the first line of an excerpt, as reports show them."""
     return shown_place(str(excerpt.file), excerpt.line)
 
@@ -71,7 +78,8 @@ def card(needs: Needs, name: str) -> Card:
     """The card of a rule of a proof's spec. `name` is written as in the spec."""
     protocol = needs.protocol
     stored = counterexample(protocol, name)
-    run = stored.replay() if stored else None
+    shown = next((run for run in of_stories(protocol) if run.rule == name), stored)
+    run = shown.replay() if shown else None
     breaks = _broken_without(needs, name)
     if not breaks and stored and run:
         lemmas = [lemma for lemma in stored.broken_lemmas if lemma in needs.stated]
@@ -85,17 +93,26 @@ def card(needs: Needs, name: str) -> Card:
         breaks,
         run,
         shlex.join(["ionian", "break", spec, "--rule", rule_id(name)]),
+        tuple(record.name for record in records_of(protocol) if name in record.rules),
     )
 
 
 def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:
     """What the proof's recorded steps break without a rule."""
     broken: dict[str, list[str]] = {}
-    for step in needs.without_rules():
-        if step.question.rule == rule_id(name):
-            obligation = step.question.obligation
-            broken.setdefault(obligation.action, []).append(obligation.lemma)
+    for step in needs.without_rules(rule=rule_id(name)):
+        obligation = step.question.obligation
+        broken.setdefault(obligation.action, []).append(obligation.lemma)
     return broken
+
+
+def dominoes_of(needs: Needs, found: Card) -> Dominoes | None:
+    """The falls along a card's run, in the proof of the spec that has the rule."""
+    if found.run is None:
+        return None
+    proof = shipped_proof(found.run.origin.spec)
+    ledger = needs.outcomes if proof is needs.protocol else read_ledger(proof)
+    return dominoes(proof, found.run, ledger)
 
 
 def cards(needs: Needs) -> list[Card]:

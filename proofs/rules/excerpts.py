@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from spec.language import Protocol, ir
-from spec.language.source import comment_above, module_tree, statement_at
+from spec.language.source import comment_above, module_tree, statement_at, statements_around
 
 ROOT = Path(__file__).parents[2]
 _MARK = re.compile(r"\s*# Rule: (.+)\.")
@@ -64,7 +64,7 @@ def marks(package: str, rule: str | None = None) -> Iterator[Mark]:
     for file in sorted((ROOT / "impl" / package).glob("*.py")):
         lines = linecache.getlines(str(file))
         for number, line in enumerate(lines, start=1):
-            mark = _MARK.fullmatch(line.rstrip())
+            mark = "# Rule" in line and _MARK.fullmatch(line.rstrip())
             if mark and rule in (None, mark[1]):
                 below = number
                 while _is_comment(lines[below - 1]):
@@ -88,8 +88,8 @@ def _excerpt(file: str, line: int) -> Excerpt:
 
 
 def _function_at(file: str, line: int) -> ast.FunctionDef:
-    functions = (n for n in ast.walk(module_tree(file)) if isinstance(n, ast.FunctionDef))
-    return next(f for f in functions if f.lineno <= line <= (f.end_lineno or f.lineno))
+    around = statements_around(module_tree(file), line)
+    return next(node for node in around if isinstance(node, ast.FunctionDef))
 
 
 def _first_use(statement: ast.stmt, function: ast.FunctionDef) -> ast.stmt | None:

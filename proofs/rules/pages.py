@@ -123,7 +123,7 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
     assert found.run is not None, "a stored run is out of date; run python -m proofs.rules.runs"
     steps = counted(len(found.run.steps), "step")
     yield f"**Run:** without the rule, {steps} violate `{found.run.violates}`."
-    yield f"<details><summary>The run of <code>{found.command}</code></summary>"
+    yield f"<details><summary>The run; <code>{found.command}</code> searches for one</summary>"
     yield "\n".join(_table(found.run))
     yield "</details>"
 

@@ -9,14 +9,15 @@ from dataclasses import asdict, dataclass, replace
 from functools import cache
 from pathlib import Path
 
-from model_check.behaviour.evaluation import outcome
 from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Origin, Trace, spec_reference
+from model_check.behaviour.trace import Trace, spec_reference
 from model_check.behaviour.verdict import violation
 from model_check.explore.rule_removal import experiments_for, run_experiment
-from model_check.prove.wrong_steps import truth
+from model_check.study.dominoes import dominoes, first_false
+from model_check.study.stories import take
 from proofs import shipped_proof
-from spec.language import Protocol, Scope, State
+from proofs.properties import recorded_base, records_of
+from spec.language import Protocol, Scope
 from spec.rules import is_shipped, rules_of
 
 FILE = Path(__file__).with_name("runs.json")
@@ -41,7 +42,7 @@ class Counterexample:
     def replay(self) -> Trace | None:
         """The run, taken by CPython. None if the spec has changed, and it shows no violation."""
         protocol = self._without_the_rule(find_protocol(self.spec))
-        trace = _take(protocol, self.steps)
+        trace = take(protocol, self.steps)
         is_whole = len(trace.steps) == len(self.steps)
         if not is_whole or violation(protocol, self.violates, trace) is None:
             return None
@@ -50,9 +51,20 @@ class Counterexample:
     def with_lemmas(self) -> Counterexample:
         """The same run, with the first lemmas that fail in it."""
         proof = self._without_the_rule(shipped_proof(self.spec))
-        for step, state in _take(proof, self.steps, until_false=True).steps[-1:]:
-            return replace(self, breaking_action=step.action, broken_lemmas=_false(proof, state))
+        found = dominoes(type(proof), take(proof, self.steps), {})
+        invariants = [lemma.name for lemma in proof.ir.of_kind("invariant")]
+        for number, names in found.by_step().items() if found else ():
+            if broken := [name for name in invariants if name in names]:
+                action = self.steps[number - 1].partition("(")[0]
+                return replace(self, breaking_action=action, broken_lemmas=broken)
         return self
+
+    def in_proof(self, proof: type[Protocol]) -> Trace | None:
+        """The run with a proof's history variables. None if the proof does not take its steps."""
+        if not self.scope.keys() >= proof.sort_names().keys():
+            return None
+        run = take(self._without_the_rule(proof), self.steps)
+        return replace(run, violates=self.violates) if len(run.steps) == len(self.steps) else None
 
     def _without_the_rule(self, spec: type[Protocol]) -> Protocol:
         rule = rules_of(spec)[self.rule]
@@ -61,38 +73,48 @@ class Counterexample:
         return spec(Scope(**self.scope), without=removed, quorums=quorums)
 
 
-def _take(protocol: Protocol, steps: Sequence[str], until_false: bool = False) -> Trace:
-    """As many of these steps as are possible. `until_false` ends with the first false lemma."""
-    trace = Trace(Origin.of(protocol), protocol.initial_states()[0])
-    for text in steps:
-        state = trace.states[-1]
-        actions = [action for action in protocol.ir.actions if text.startswith(f"{action.name}(")]
-        offered = (step for action in actions for step in protocol.choices(action, state))
-        step = next((step for step in offered if str(step) == text), None)
-        after = None if step is None else outcome(protocol, state, step)
-        if step is None or not isinstance(after, State):
-            break
-        trace = replace(trace, steps=(*trace.steps, (step, after)))
-        if until_false and _false(protocol, after):
-            break
-    return trace
-
-
-def _false(proof: Protocol, state: State) -> list[str]:
-    invariants = proof.ir.of_kind("invariant")
-    return [lemma.name for lemma in invariants if truth(proof, lemma, (state,)) is False]
-
-
 @cache
 def stored() -> list[Counterexample]:
     """All runs of `runs.json`."""
     return [Counterexample(**fields) for fields in json.loads(FILE.read_text(encoding="utf-8"))]
 
 
-def counterexample(protocol: type[Protocol], rule: str) -> Counterexample | None:
-    """The stored run for a rule of a shipped spec, or of a class that extends one."""
+def stored_for(protocol: type[Protocol]) -> list[Counterexample]:
+    """The stored runs of a shipped spec, or of a class that extends one."""
     specs = [spec_reference(ancestor) for ancestor in filter(is_shipped, protocol.__mro__)]
-    return next((run for run in stored() if run.rule == rule and run.spec in specs), None)
+    rules = rules_of(protocol)
+    return [run for run in stored() if run.spec in specs and run.rule in rules]
+
+
+def counterexample(protocol: type[Protocol], rule: str) -> Counterexample | None:
+    """The stored run for one rule."""
+    return next((run for run in stored_for(protocol) if run.rule == rule), None)
+
+
+def of_stories(protocol: type[Protocol]) -> list[Counterexample]:
+    """The runs in the records of the properties that explain a rule better than a shortest run."""
+    spec, found = recorded_base(protocol), []
+    for record in records_of(protocol):
+        for story in record.stories:
+            if story.explains_rule:
+                sizes, rule = dict(story.scope.sizes), story.without
+                found.append(Counterexample(spec, rule, sizes, record.name, story.steps, "", []))
+    return found
+
+
+def breaking(proof: type[Protocol], name: str) -> dict[str, Trace]:
+    """The stored runs in which a lemma or a property turns false, by their removed rule.
+
+    The runs in which it is among the first to fall come first.
+    """
+    known = [*of_stories(proof), *stored_for(proof)]
+    direct = {run.rule for run in known if name in (*run.broken_lemmas, run.violates)}
+    found: dict[str, Trace] = {}
+    for each in sorted(known, key=lambda run: run.rule not in direct):
+        run = None if each.rule in found else each.in_proof(proof)
+        if run is not None and first_false(run, name) is not None:
+            found[each.rule] = run
+    return found
 
 
 def own_rules(spec: type[Protocol]) -> list[str]:

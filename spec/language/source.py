@@ -77,12 +77,19 @@ def first_line(node: ast.FunctionDef | ast.ClassDef) -> int:
 
 def statement_at(file: str, line: int) -> ast.stmt | None:
     """The innermost statement that includes a line of a file."""
-    around = [
-        node
-        for node in ast.walk(module_tree(file))
-        if isinstance(node, ast.stmt) and node.lineno <= line <= (node.end_lineno or node.lineno)
-    ]
+    around = statements_around(module_tree(file), line)
     return max(around, key=lambda node: node.lineno, default=None)
+
+
+def statements_around(node: ast.AST, line: int) -> Iterator[ast.stmt]:
+    """The statements below a node that include a line, the outer ones first."""
+    for part in ast.iter_child_nodes(node):
+        if isinstance(part, ast.stmt):
+            if not part.lineno <= line <= (part.end_lineno or part.lineno):
+                continue
+            yield part
+        if not isinstance(part, ast.expr):
+            yield from statements_around(part, line)
 
 
 def comment_above(file: str, line: int) -> list[str]:

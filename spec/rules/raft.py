@@ -38,7 +38,7 @@ MAJORITY_OF_VOTES = Rule(
         "Two smaller groups need not share a node. Each could elect its own leader in the same "
         "term, although every node votes only once."
     ),
-    breaks_at=Search(ONE_TERM.replace(node=2)),
+    breaks_at=Search(ONE_TERM),
     violations={
         "become_leader": (
             "{n} became leader with votes from {votes_granted} only; the spec requires a majority"

@@ -15,7 +15,7 @@ SESSIONS = [
     pytest.param(
         command, shown, id=command, marks=pytest.mark.long if "prove pro" in command else ()
     )
-    for command, shown in re.findall(r"^\$ ionian (.+)\n((?:\w.+\n)+)", PAGE, flags=re.MULTILINE)
+    for command, shown in re.findall(r"^\$ ionian (.+)\n((?:[\w ].+\n)+)", PAGE, flags=re.MULTILINE)
 ]
 
 

@@ -4,85 +4,24 @@ lemmas are up to date.
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Iterator
 from functools import cache
 from xml.etree import ElementTree
 
-import networkx as nx
 import pytest
 
 from ionian.cli.main import run
 from model_check.behaviour.wording import summary_of
-from model_check.prove.graph import proof_graph
 from model_check.prove.needs import Needs
 from proofs import SHIPPED, shipped_proof
 from proofs.catalogue import anchor, formula
-from proofs.study import PICTURE, PROOFS, README, page, page_of, picture, supports
-from spec.language import Scope, ir
-from spec.raft import Raft
-from tests.figure_8 import follow
+from proofs.study import PICTURE, PROOFS, README, guide, page, page_of, picture
+from spec.language import ir
 
 TEXT = README.read_text(encoding="utf-8")
-ARGUMENTS = {
-    "Election safety": ("raft", "election_safety"),
-    "Log matching": ("raft", "log_matching"),
-    "Leader completeness": ("raft", "leader_completeness"),
-    "State machine safety": ("raft", "state_machine_safety"),
-    "Agreement in Paxos": ("paxos", "agreement"),
-}
-
-
-FIGURE_8 = (
-    """
-    timeout(n=n1)
-    handle_request_vote(n=n3, m=RequestVote(term=1
-    handle_vote_reply(n=n1, m=VoteReply(term=1
-    become_leader(n=n1)
-    client_request(n=n1, v=v1)
-    restart(n=n1)
-    """,
-    """
-    timeout(n=n2)
-    timeout(n=n2)
-    handle_request_vote(n=n3, m=RequestVote(term=2
-    handle_vote_reply(n=n2, m=VoteReply(term=2
-    become_leader(n=n2)
-    client_request(n=n2, v=v2)
-    restart(n=n2)
-    """,
-    """
-    timeout(n=n1)
-    timeout(n=n1)
-    handle_request_vote(n=n3, m=RequestVote(term=3
-    handle_vote_reply(n=n1, m=VoteReply(term=3
-    become_leader(n=n1)
-    append_entries(n=n1, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=3
-    handle_append_reply(n=n1, m=AppendReply(term=3, follower=n3, success=False
-    append_entries(n=n1, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=3, leader=n1, prev_log_index=0
-    handle_append_reply(n=n1, m=AppendReply(term=3, follower=n3, success=True
-    advance_commit(n=n1, i=1)
-    """,
-    """
-    timeout(n=n2)
-    timeout(n=n2)
-    handle_request_vote(n=n3, m=RequestVote(term=4
-    handle_vote_reply(n=n2, m=VoteReply(term=4
-    become_leader(n=n2)
-    """,
-    """
-    append_entries(n=n2, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=4
-    handle_append_reply(n=n2, m=AppendReply(term=4, follower=n3, success=False
-    append_entries(n=n2, peer=n3, last=1)
-    handle_append_entries(n=n3, m=AppendEntries(term=4, leader=n2, prev_log_index=0
-    handle_append_entries(n=n1, m=AppendEntries(term=4, leader=n2, prev_log_index=0
-    """,
-)
-"""The steps of each moment in the story of Figure 8."""
 
 
 def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
@@ -140,32 +79,10 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     assert "](raft.svg)" in TEXT
 
 
-def steps_of(heading):
-    """The lemmas and the rules that each step of an argument links."""
-    name, _ = ARGUMENTS[heading]
-    section = TEXT.split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    for step in re.split(r"^\d\. ", section, flags=re.MULTILINE)[1:]:
-        yield (
-            re.findall(rf"\[`(\w+)`\]\({name}\.md#\1\)", step),
-            re.findall(rf'\["([^"]+)"\]\({name}-rules\.md#', step),
-        )
-
-
-@pytest.mark.parametrize("heading", ARGUMENTS)
-def test_each_step_links_lemmas_of_its_property_and_a_rule_without_which_one_breaks(
-    heading: str,
-) -> None:
-    name, goal = ARGUMENTS[heading]
-    needs = needs_of(name)
-    below = {goal, *nx.descendants(proof_graph(needs.protocol, supports(needs.protocol)), goal)}
-    steps = list(steps_of(heading))
-    assert steps
-    for lemmas, rules in steps:
-        assert lemmas
-        assert rules
-        assert set(lemmas) <= below
-        breaking = {step.question.rule for lemma in lemmas for step in needs.without_rules(lemma)}
-        assert set(map(needs.protocol.rule_named, rules)) <= breaking, lemmas
+@pytest.mark.slow
+def test_the_sections_of_the_properties_are_up_to_date() -> None:
+    is_current = guide() == TEXT
+    assert is_current, "run: python -m proofs.study"
 
 
 def test_the_argument_names_every_rule() -> None:
@@ -178,18 +95,6 @@ def test_a_link_leads_to_what_its_text_names() -> None:
     """tests/docs/test_index.py checks that the targets exist."""
     for text, target in re.findall(r'\[([`"][^\]]+)\]\([\w-]+\.md#([^)]+)\)', TEXT):
         assert target == anchor(text)
-
-
-def test_the_shown_answer_of_why(
-    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("COLUMNS", "80")
-    ((command, shown),) = re.findall(
-        r"^\$ ionian (prove \w+ --why \w+)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE
-    )
-    assert run(command.split()) == 0
-    printed = capsys.readouterr().out.splitlines()
-    assert [line for line in shown.splitlines() if line != "..." and line not in printed] == []
 
 
 def test_every_lemma_says_what_it_is_needed_for() -> None:
@@ -233,75 +138,33 @@ def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
     assert re.fullmatch(r"[A-Z`].*[a-z`]\.", says), name
 
 
-EXERCISES = re.findall(
-    r"^\$ ionian (prove raft --without [^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE
-)
+SESSION = re.compile(r"^\$ ionian ([^\n]*)\n(.*?)^```", flags=re.DOTALL | re.MULTILINE)
+EXERCISES = re.split(r"\*\*\d\.\*\*", TEXT.split("\n## Four exercises\n")[1])[1:]
 
 
-def test_there_are_three_exercises_with_folded_answers() -> None:
-    part = TEXT.split("\n## Three exercises\n")[1]
-    assert [
-        re.findall(r"^\$ ionian (.*)$", answer, flags=re.MULTILINE)
-        for answer in re.findall(r"<details>.*?</details>", part, flags=re.DOTALL)
-    ] == [[command] for command, _ in EXERCISES]
-    assert len(EXERCISES) == 3
+def test_each_exercise_has_a_folded_answer_with_one_command() -> None:
+    assert [len(SESSION.findall(text.split("<details>")[1])) for text in EXERCISES] == [1] * 4
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("command", "shown"),
-    [EXERCISES[0], *(pytest.param(*e, marks=pytest.mark.long) for e in EXERCISES[1:])],
+    ("command", "shown"), [pytest.param(*found, id=found[0]) for found in SESSION.findall(TEXT)]
 )
-def test_the_answer_to_an_exercise_is_what_the_command_finds(
-    command: str, shown: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    (answer,) = (line for line in shown.splitlines() if line != "...")
-    assert answer.startswith("open: ")
-    assert run([*shlex.split(command), "--jobs", "1"]) == 3
-    assert answer in capsys.readouterr().out.splitlines()
+def test_a_command_prints_what_is_shown(command, shown, capsys, monkeypatch) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    assert run([*shlex.split(command), "--jobs", "1"]) == (3 if "open: " in shown else 0)
+    printed = capsys.readouterr().out
+    assert all(part in printed for part in shown.split("...\n")), printed
+    assert "node=2" not in printed
 
 
-def story() -> Iterator[tuple[str, ...]]:
-    """The logs of the three nodes at each moment of Figure 8, as the page shows them."""
-    picture = TEXT.split("## Figure 8")[1].split("```")[1]
-    return iter(re.findall(r"  (1a|2b) +(-|1a|2b) +(-|1a|2b)$", picture, flags=re.MULTILINE))
-
-
-def test_the_story_of_figure_8_can_happen_without_the_rule() -> None:
-    """The spec takes the steps of each moment.
-
-    After the third, the entry a (v1) is committed; after the last, no node has it.
-    """
-    protocol = Raft(
-        Scope(node=3, term=4, index=1, value=2),
-        without=("commit only entries of the current term",),
-    )
-    (state,) = protocol.initial_states()
-    for steps, shown in zip(FIGURE_8, story(), strict=True):
-        state = follow(protocol, state, steps)[-1][1]
-        logs = [
-            "".join(f"{entry.term}{'ab'[entry.value.number]}" for entry in log.entries) or "-"
-            for _, log in state.log.items()
-        ]
-        assert tuple(logs) == shown
-    assert [(entry.term, entry.value.number) for entry in state.committed.entries] == [(1, 0)]
-
-
-def test_n1_can_also_commit_after_n2_has_won() -> None:
-    """As in the run that `ionian break` finds."""
-    protocol = Raft(
-        Scope(node=3, term=4, index=1, value=2),
-        without=("commit only entries of the current term",),
-    )
-    (state,) = protocol.initial_states()
-    *before, commit = FIGURE_8[2].strip().splitlines()
-    after = follow(protocol, state, *FIGURE_8[:2], *before, FIGURE_8[3], commit)[-1][1]
-    assert [(entry.term, entry.value.number) for entry in after.committed.entries] == [(1, 0)]
-
-
-def test_with_the_rule_the_story_ends_at_the_commit() -> None:
-    protocol = Raft(Scope(node=3, term=4, index=1, value=2))
-    (state,) = protocol.initial_states()
-    *before, commit = FIGURE_8[2].strip().splitlines()
-    after = follow(protocol, state, *FIGURE_8[:2], *before)[-1][1]
-    assert not [step for step in protocol.enabled(after) if str(step).startswith(commit.strip())]
+@pytest.mark.parametrize("number", range(3))
+def test_the_answer_places_each_choice_as_the_run_does(number, tmp_path) -> None:
+    question, answer = EXERCISES[number].split("<details>")
+    first, then, never = (re.search(rf"{w} `(\w+)`", answer)[1] for w in ("First", "Then", "Never"))
+    assert set(re.findall(r"`(\w+)`", question)) == {first, then, never}
+    file = tmp_path / "answer.json"
+    assert run([*shlex.split(SESSION.search(answer)[1]), "--json", str(file)]) == 0
+    fallen = [fall["lemma"] for fall in json.loads(file.read_text())["dominoes"]]
+    assert (fallen[0], fallen[-1]) == (first, then)
+    assert never not in fallen

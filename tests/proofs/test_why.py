@@ -14,7 +14,9 @@ from ionian.cli.main import run
 from model_check.prove.needs import Needs
 from model_check.prove.obligations import Obligation
 from model_check.prove.prover import Limits, Prover
-from model_check.prove.why import why
+from model_check.prove.switched_off import provable_part
+from model_check.prove.third_node import voters_in, with_third_node
+from model_check.prove.why import is_complete, why
 from model_check.prove.wrong_steps import Question, own_steps
 from proofs import SHIPPED, ledger, shipped_proof
 from proofs.paxos import PaxosProof
@@ -86,7 +88,7 @@ def lock(tmp_path):
 
 
 def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
-    text = says(capsys, "paxos", "--why", "promises_report_the_highest")
+    text = says(capsys, "paxos", "--why", "promises_report_the_highest", "--stats")
     assert "A promise reports the acceptor's highest vote below the promised ballot." in text
     assert "needs: votes_bind (phase_1b) promises_bind (phase_2b) needed by:" in text
     assert "rests on the rule: report the highest vote" in text
@@ -116,12 +118,12 @@ def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
 
 
 def test_a_false_part_is_shown_with_its_negation(capsys):
-    text = says(capsys, "paxos", "--why", "promises_bind")
+    text = says(capsys, "paxos", "--why", "promises_bind", "--stats")
     assert "): not self.below(self.max_bal[m.acceptor], m.ballot)" in text
 
 
 def test_agreement_is_not_needed_by_a_promise(capsys):
-    assert "needed by: no other lemma" in says(capsys, "paxos", "--why", "agreement")
+    assert "needed by: no other lemma" in says(capsys, "paxos", "--why", "agreement", "--stats")
 
 
 @pytest.mark.parametrize(
@@ -130,7 +132,8 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
 )
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
-    assert needs.is_recorded, f"run: python -m proofs.ledger {name} --only-steps"
+    assert provable_part(lambda: needs.protocol) is needs.protocol, "--why relies on this"
+    assert is_complete(needs), f"run: python -m proofs.ledger {name} --only-steps"
     needed = [
         lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
     ]
@@ -139,6 +142,22 @@ def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     assert [
         step.question for step in own_steps(needs.protocol) if needs.step(step.question) is None
     ] == []
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "voting",
+        "paxos",
+        *(pytest.param(n, marks=pytest.mark.slow) for n in ("multi-paxos", "raft")),
+    ],
+)
+def test_an_example_about_majorities_has_three_nodes(name):
+    needs, sizes = Needs(shipped_proof(name)), set()
+    for found in filter(None, map(needs.example, needs.stated)):
+        shown = with_third_node(needs.clusters, found, needs.assumed(found.question))
+        sizes |= {shown.cluster.scope.sizes[s] for s in voters_in(needs.protocol, found.question)}
+    assert sizes == {3}
 
 
 @pytest.mark.slow

@@ -79,6 +79,17 @@ addEventListener("click", async (event) => {
 addEventListener("popstate", () => location.search !== wanted && show(location.search));
 scrollToChosen();
 
+/** Unfold the lemma or the property that the address names. */
+function unfoldTarget() {
+  const target = document.querySelector(".lemmas") && document.getElementById(decodeURIComponent(location.hash.slice(1)));
+  const folded = target?.closest("details") ?? target?.querySelector(".property > details");
+  if (!folded) return;
+  folded.open = true;
+  target.scrollIntoView();
+}
+addEventListener("hashchange", unfoldTarget);
+unfoldTarget();
+
 async function watch(progress) {
   const page = await load(location.href), now = page?.getElementById("progress");
   if (!page || !progress.isConnected) return;

@@ -27,6 +27,8 @@ def refuse_other_kind(method: Definition) -> None:
 
 def refuse_hiding(method: Definition, may_hide: Callable[[Definition, Definition], bool]) -> None:
     """Raise SpecError if a marked method never runs, because an unrelated class has its name."""
+    if method.above is None:
+        return
     last = next((each for each in method.chain() if not calls_super(each)), None)
     if last is None or last.above is None:
         return

@@ -155,6 +155,24 @@ def test_broken_leader_completeness_leads_to_the_lemmas_and_the_rule(raft, page)
     assert page.locator(".violated h2").all_inner_texts() == ["Broken: leader completeness"]
 
 
+@pytest.mark.slow
+def test_the_page_opens_on_the_properties_and_unfolds_on_request(raft, page):
+    page.goto(f"{raft}/Raft/lemmas")
+    assert page.locator("main h3:visible").count() == 5
+    assert page.evaluate("document.documentElement.scrollHeight") < 1400
+    look(page)
+    section = page.locator("#leader_completeness")
+    section.get_by_text("Why it holds").click()
+    lemma = section.locator("a", has_text="choosable_is_in_candidates")
+    assert not lemma.is_visible()
+    section.get_by_text("Its lemmas").nth(2).click()
+    assert lemma.is_visible()
+    look(page)
+    follow(section.get_by_role("link", name="Step through this run").first)
+    assert page.locator(".violated h2").all_inner_texts() == ["Broken: leader completeness"]
+    assert page.locator(".domino").first.inner_text() == "Then, in step 10: winner_has_choosable."
+
+
 def test_an_unbroken_run_does_not_wait_for_the_proof():
     from ionian.explorer.view import proof_view
 

@@ -1,0 +1,16 @@
+"""A wrong Paxos. `ionian check` finds two chosen values, and the earlier step that is to blame."""
+
+from ionian import Quorum
+from spec.consensus import Value
+from spec.paxos import Paxos
+from spec.voting import Acceptor, Ballot
+
+
+class CarelessPaxos(Paxos, variant=True):
+    """Paxos whose leader feels free as soon as one promise reports no vote."""
+
+    def safe_by_reports(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> bool:
+        """Whether v may be proposed. All members of q would have to report no vote."""
+        return super().safe_by_reports(b, v, q) or any(
+            m.ballot == b and m.acceptor in q and m.highest_vote is None for m in self.promises
+        )

@@ -1,0 +1,150 @@
+"""`ionian prove SPEC --why NAME`: explain a property, a lemma, a rule, a definition or a run."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ionian.cli.files import write_json
+from ionian.report.check import console, print_next
+from ionian.report.definition import print_definition, print_meanings
+from ionian.report.dominoes import print_dominoes
+from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
+from ionian.report.property import print_paragraph, print_property, print_story
+from ionian.report.rule import print_card
+from ionian.report.why import print_place_in_proof, print_why
+from model_check.behaviour.progress import live_line
+from model_check.behaviour.verdict import EXIT_STATUS
+from model_check.prove.needs import Needs
+from model_check.prove.prover import Limits
+from model_check.prove.switched_off import provable_part
+from model_check.prove.why import Why, why
+from model_check.study.card import PropertyCard
+from model_check.study.definitions import defined
+from model_check.study.dominoes import most_telling
+from proofs import SHIPPED, find_proof
+from proofs.inherited import with_all_lemmas
+from proofs.properties import names_of, records_of
+from proofs.properties.cards import property_cards
+from proofs.rules import runs
+from proofs.rules.card import card, dominoes_of, rule_names
+from spec.language import Protocol, SpecError
+from spec.language.values import rule_id
+
+
+@dataclass(frozen=True)
+class Explainer:
+    """Answers `--why` for one proof. Each method returns the exit status."""
+
+    spec: str
+    limits: Limits
+    stats: bool
+    json_file: Path | None
+
+    @cached_property
+    def proof(self) -> type[Protocol]:
+        """The class, with inherited lemmas if they fit."""
+        return with_all_lemmas(find_proof(self.spec))
+
+    @property
+    def _is_shipped(self) -> bool:
+        return self.spec.replace("_", "-") in SHIPPED
+
+    def list_names(self) -> int:
+        """`--why` without a name."""
+        proof = self.proof if self._is_shipped else provable_part(lambda: self.proof)
+        topics, rules = lemmas_by_topic(proof), rule_names(proof)
+        self._write({"topics": topics, "rules": rules})
+        print_lemmas(console(), self.spec, topics, rules)
+        return 0
+
+    def explain(self, text: str) -> int:
+        """Explain what a name stands for. If it has several meanings, list them."""
+        meanings = names_of(self.proof).find(text)
+        if meanings[1:]:
+            self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
+            print_meanings(console(), self.spec, text, meanings)
+            return 0
+        name = meanings[0].name
+        match meanings[0].kind:
+            case "property" if any(record.name == name for record in records_of(self.proof)):
+                return self._property(property_cards(self.proof)[name])
+            case "property" | "lemma":
+                return self._lemma(name)
+            case "rule":
+                return self._rule(name)
+            case "run":
+                return self._story(name)
+        found = defined(self.proof, name)
+        self._write(found.to_json())
+        print_definition(console(), found)
+        return 0
+
+    def _property(self, shown: PropertyCard) -> int:
+        out, name = console(), shown.record.name
+        with_lists = self.stats or not self._is_shipped
+        found = self._why(name) if with_lists or self.json_file else None
+        if found and self.json_file:
+            rules = list(dict.fromkeys((*found.rules, *map(rule_id, shown.record.rules))))
+            self._write({**found.to_json(), "rules": rules, "property": shown.to_json()})
+        print_property(out, shown, details=self.stats)
+        if shown.proof is not self.proof:
+            out.print()
+            print_paragraph(out, self._about_the_base(shown))
+        if found and with_lists:
+            out.print()
+            print_place_in_proof(out, found)
+        return _status(found) if found else 0
+
+    def _about_the_base(self, shown: PropertyCard) -> str:
+        text = f"This is the argument for {shown.spec}, which {self.spec} extends."
+        if not self._is_shipped:
+            return f"{text} It may not hold there; to check it, leave out --why."
+        own = [run for run in runs.stored_for(self.proof) if run.spec != shown.spec]
+        rules = "; ".join(run.rule for run in own if run.violates == shown.record.name)
+        return f"{text} There the property also needs: {rules}." if rules else text
+
+    def _lemma(self, name: str) -> int:
+        found = self._why(name)
+        breaking = runs.breaking(self.proof, name) if self._is_shipped else {}
+        found = replace(found, rules=tuple(dict.fromkeys((*found.rules, *map(rule_id, breaking)))))
+        run = most_telling(breaking.values(), name, found.ledger)
+        self._write({**found.to_json(), "run": run and run.run_as_json()})
+        print_why(console(), found, run, records_of(self.proof), stats=self.stats)
+        return _status(found)
+
+    def _why(self, name: str) -> Why:
+        with live_line(console(stderr=True), "looking at the proof"):
+            return why(lambda: self.proof, name, self.limits, is_shipped=self._is_shipped)
+
+    def _rule(self, name: str) -> int:
+        needs = Needs(self.proof)
+        found = card(needs, name)
+        fallen = dominoes_of(needs, found) if self._is_shipped else None
+        self._write({**found.to_json(), "dominoes": fallen and fallen.to_json()})
+        print_card(console(), found, fallen)
+        return 0
+
+    def _story(self, title: str) -> int:
+        out = console()
+        for shown in property_cards(self.proof).values():
+            for story in shown.record.stories:
+                if story.title == title and (run := shown.run(story)):
+                    self._write(run.dominoes.run_as_json())
+                    print_dominoes(out, run.dominoes)
+                    out.print()
+                    print_story(out, run, with_claims=False)
+                    command = f"ionian prove {shown.spec} --why {rule_id(story.without)}"
+                    print_next(out, f"next: {command}")
+                    return 0
+        raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")
+
+    def _write(self, data: dict[str, Any]) -> None:
+        write_json(self.json_file, {"spec": self.proof.ir.name, **data})
+
+
+def _status(found: Why) -> int:
+    """The status of an open proof if an obligation that the answer has tried is open."""
+    return EXIT_STATUS["not_proved"] if found.open else 0

@@ -1,0 +1,42 @@
+"""The reports of `ionian prove --why` for a definition, and for words with several meanings."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+
+from rich.console import Console
+
+from ionian.report.check import print_next, put
+from ionian.report.rule import print_source
+from model_check.study.definitions import Defined
+from model_check.study.names import Meaning
+from spec.language.values import rule_id
+
+
+def print_definition(out: Console, found: Defined) -> None:
+    """Print each text with its docstring below it, so that the words stay on the screen."""
+    for text in found.texts:
+        print_source(out, text.source.splitlines())
+        put(out, f"{found.name}  ({text.place})", 0, style="bold")
+        for paragraph in filter(None, text.doc.split("\n\n")):
+            put(out, " ".join(paragraph.split()), 0, first=2)
+        out.print()
+    if found.is_history:
+        put(out, "This is a history variable: it records what happened, and no guard reads it.", 0)
+    if found.rules:
+        put(out, f"rules: {'; '.join(found.rules)}", 0)
+    if found.used_by:
+        put(out, f"used by: {', '.join(found.used_by)}", 0)
+
+
+def print_meanings(out: Console, spec: str, text: str, meanings: Sequence[Meaning]) -> None:
+    """Print what some words may stand for, each with its sentence."""
+    put(out, f"`{text}` leads to {len(meanings)} names:", 0, style="bold")
+    for meaning in meanings:
+        name = f'"{meaning.name}"' if " " in meaning.name else meaning.name
+        put(out, f"{name} ({meaning.kind}){': ' if meaning.says else ''}{meaning.says}", 0)
+    first = meanings[0]
+    name = rule_id(first.name) if first.kind == "rule" else first.name
+    command = shlex.join(["ionian", "prove", spec, "--why", name])
+    print_next(out, f"next: {command}")

@@ -1,0 +1,91 @@
+"""A helper, a variable or an action: what it says, its text, and what uses it."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import textwrap
+from dataclasses import dataclass
+from typing import Any
+
+from model_check.behaviour.explain import shown_place
+from spec.language import Protocol, ir
+from spec.language.live.clashes import calls_super
+from spec.language.live.functions import Definition
+from spec.language.live.reading import reading_of
+
+
+@dataclass(frozen=True)
+class Text:
+    """A method without its docstring, or the declaration of a variable."""
+
+    place: str
+    doc: str
+    source: str
+
+
+@dataclass(frozen=True)
+class Defined:
+    """A name that the lemmas or the actions use."""
+
+    name: str
+    texts: list[Text]
+    """Several if a method extends another one. The method of the base class is the last."""
+    used_by: list[str]
+    rules: list[str]
+    """The rules that its text names."""
+    is_history: bool = False
+
+    def to_json(self) -> dict[str, Any]:
+        """The definition as JSON values."""
+        texts = [{"place": t.place, "doc": t.doc, "text": t.source} for t in self.texts]
+        return {"name": self.name, "texts": texts, "used_by": self.used_by, "rules": self.rules}
+
+
+def defined(proof: type[Protocol], name: str) -> Defined:
+    """What a proof says about one of its helpers, variables or actions."""
+    methods = {called: _running(method) for called, method in reading_of(proof).methods.items()}
+    users = [other for other in methods if other != name and _mention(methods[other], name)]
+    for variable in proof.ir.variables:
+        if variable.name == name:
+            file, line = variable.place.file, variable.place.line
+            text = Text(
+                shown_place(file, line), variable.doc, linecache.getline(file, line).strip()
+            )
+            return Defined(name, [text], users, [], variable.kind == "history")
+    texts = [_text(method) for method in methods[name]]
+    rules = [rule for _, rule in proof.ir.rules if any(f'"{rule}"' in t.source for t in texts)]
+    return Defined(name, texts, users, rules)
+
+
+def _running(method: Definition) -> list[Definition]:
+    """A method, and those that it runs through `super()`."""
+    return [method, *_running(method.above)] if method.above and calls_super(method) else [method]
+
+
+def _mention(methods: list[Definition], name: str) -> bool:
+    codes = [method.code for method in methods]
+    for code in codes:
+        if name in code.co_names:
+            return True
+        codes += [inner for inner in code.co_consts if isinstance(inner, type(code))]
+    return False
+
+
+def _text(method: Definition) -> Text:
+    tree, place = method.tree, method.place
+    doc = ast.get_docstring(tree)
+    left_out = _lines_of(tree.body[0]) if doc is not None else ()
+    lines = [linecache.getline(place.file, n) for n in _lines_of(tree) if n not in left_out]
+    source = textwrap.dedent("".join(lines)).rstrip()
+    return Text(shown_place(place.file, place.line), doc or "", source)
+
+
+def _lines_of(statement: ast.stmt) -> range:
+    return range(statement.lineno, (statement.end_lineno or statement.lineno) + 1)
+
+
+def helpers_in(stated: ir.Property | ir.Refinement) -> list[str]:
+    """The helpers that a lemma calls itself."""
+    nodes = ir.walk(stated, into_helpers=False)
+    return sorted({node.helper.name for node in nodes if isinstance(node, ir.Call)})

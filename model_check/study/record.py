@@ -1,0 +1,90 @@
+"""What is known about a property: why it holds, and how it breaks."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from spec.language import Scope
+
+
+@dataclass(frozen=True)
+class Claim:
+    """One step of an argument."""
+
+    says: str
+    paper: str
+    """Its place in the paper, in a few characters."""
+    lemmas: tuple[str, ...] = ()
+    """The lemmas that state the claim."""
+    rules: tuple[str, ...] = ()
+    """Without each of these rules, a step breaks one of `lemmas` or `helped_by`."""
+    detail: str = ""
+    """More of the reason, where there is room for it."""
+    helped_by: tuple[str, ...] = ()
+    """The lemmas that state the detail."""
+
+
+@dataclass(frozen=True)
+class Moment:
+    """Some steps of a run, and what happens in them. A step's unique beginning is enough."""
+
+    says: str
+    steps: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Story:
+    """A run from the initial state that breaks a property, in the order that teaches best."""
+
+    scope: Scope
+    moments: tuple[Moment, ...]
+    without: str = ""
+    """The removed rule."""
+    mistake: str = ""
+    """If no removed rule breaks the property: a wrong variant of the spec, as `module:Class`."""
+    title: str = ""
+    """The run's name in the paper."""
+    moral: str = ""
+    explains_rule: bool = False
+    """Whether the rule's card shows this run instead of the shortest one."""
+
+    @property
+    def steps(self) -> list[str]:
+        """The steps of all moments."""
+        return [step for moment in self.moments for step in moment.steps]
+
+
+@dataclass(frozen=True)
+class CodeNote:
+    """How the code keeps a property that needs no rule."""
+
+    says: str
+    near: str
+    """The rule whose mark is at that place. Marks move with the code, and line numbers do not."""
+
+
+@dataclass(frozen=True)
+class Property:
+    """A safety property of a spec. `name` is that of its method."""
+
+    name: str
+    title: str
+    says: str
+    paper: str
+    idea: str
+    """What a reader must know before the argument."""
+    argument: tuple[Claim, ...]
+    stories: tuple[Story, ...]
+    builds_on: tuple[str, ...] = ()
+    """The properties whose arguments, and so whose rules, this one takes for granted."""
+    in_code: CodeNote | None = None
+
+    @property
+    def rules(self) -> list[str]:
+        """The rules of all claims, each once."""
+        return list(dict.fromkeys(rule for claim in self.argument for rule in claim.rules))
+
+    def claims_with(self, name: str) -> list[int]:
+        """The numbers of the claims that name a lemma or a rule, counted from 1."""
+        numbered = enumerate(self.argument, start=1)
+        return [n for n, c in numbered if name in (*c.lemmas, *c.helped_by, *c.rules)]

@@ -1,0 +1,53 @@
+"""Proves what a user has named, in any spelling. `without` may name lemmas as well as rules."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from model_check.behaviour.trace import spec_reference
+from model_check.prove.proof import Proof, Selection, prove
+from model_check.study.fewer_lemmas import without_lemmas
+from model_check.study.names import Meaning
+from proofs.inherited import Load, prove_with_inherited, with_all_lemmas
+from proofs.properties import names_of
+from spec.language import Protocol, SpecError
+
+
+def prove_named(
+    load: Load, *, selection: Selection, without: Sequence[str], **options: Any
+) -> Proof:
+    """Like `prove_with_inherited`. Raises SpecError for a name that cannot be removed."""
+    if not selection.lemmas and not without:
+        return prove_with_inherited(load, selection=selection, **options)
+    names = names_of(_whole(load))
+    selection = replace(selection, lemmas=tuple(map(names.provable, selection.lemmas)))
+    removed = list(dict.fromkeys(map(names.removable, without)))
+    lemmas = tuple(meaning.name for meaning in removed if meaning.kind == "lemma")
+    rules = [meaning.name for meaning in removed if meaning.kind == "rule"]
+    if not lemmas:
+        return prove_with_inherited(load, selection=selection, without=rules, **options)
+    if both := set(lemmas) & set(selection.lemmas):
+        raise SpecError(f"`{min(both)}` cannot be both proved and removed; name it only once")
+    fewer = partial(without_lemmas, partial(_whole, load), lemmas)
+    found = prove(fewer, selection=selection, without=rules, **options)
+    return replace(found, without_lemmas=lemmas)
+
+
+def rule_for_search(spec: type[Protocol], text: str) -> str | None:
+    """The rule that the paper's words stand for, if any. Raises SpecError for a lemma."""
+    match names_of(with_all_lemmas(spec)).spelled(text):
+        case [Meaning("rule", name)]:
+            return name
+        case [Meaning("lemma", name)]:
+            command = shlex.join(["ionian", "prove", spec_reference(spec), "--without", name])
+            found = f"`{name}` is a lemma, so its removal changes no run"
+            raise SpecError(f"{found}; write `{command}`, or there --why {name}")
+    return None
+
+
+def _whole(load: Load) -> type[Protocol]:
+    return with_all_lemmas(load())

@@ -1,0 +1,36 @@
+"""One record for each property of Raft and Paxos: its argument, lemmas, rules and runs.
+
+`ionian prove --why`, `proofs/README.md` and the explorer draw on these records, through
+`model_check/study/`. `tests/proofs/test_properties.py` holds them against the ledgers and the runs.
+
+- `raft.py`, `paxos.py`: the records, and the papers' words. `raft_stories.py` has Raft's runs.
+- `raft_mistake.py`, `paxos_mistake.py`: wrong variants, for the properties that need no rule.
+- `cards.py`: joins a record with its proof and with the marks of its rules.
+"""
+
+from __future__ import annotations
+
+from model_check.study.names import Names
+from model_check.study.record import Property
+from proofs.properties import paxos, raft
+from spec.language import Protocol
+
+BY_SPEC = {"raft": raft.PROPERTIES, "paxos": paxos.PROPERTIES}
+_SYNONYMS = {"raft": raft.SYNONYMS, "paxos": paxos.SYNONYMS}
+
+
+def recorded_base(proof: type[Protocol]) -> str:
+    """The spec with records that a class is or extends. Empty if there is none."""
+    modules = {base.__module__ for base in proof.__mro__}
+    return next((name for name in BY_SPEC if f"spec.{name}" in modules), "")
+
+
+def records_of(proof: type[Protocol]) -> list[Property]:
+    """The records of the properties that a class has from Raft or Paxos."""
+    stated = {found.name for found in proof.ir.properties}
+    return [record for record in BY_SPEC.get(recorded_base(proof), ()) if record.name in stated]
+
+
+def names_of(proof: type[Protocol]) -> Names:
+    """The names of a proof, with the words of its paper."""
+    return Names(proof, records_of(proof), _SYNONYMS.get(recorded_base(proof), {}))

@@ -1,0 +1,31 @@
+"""Joins the records with the shipped proofs, and with the marks of their rules."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from model_check.prove.ledger import read_ledger
+from model_check.study.card import Places, PropertyCard
+from proofs import shipped_proof
+from proofs.properties import recorded_base, records_of
+from proofs.rules.card import code_of
+from proofs.rules.excerpts import guards
+from spec.language import Protocol, ir
+from spec.language.values import rule_id
+
+
+def property_cards(protocol: type[Protocol]) -> dict[str, PropertyCard]:
+    """The cards of a class's properties, by name. They are about Raft or Paxos, not a variant."""
+    spec = recorded_base(protocol)
+    if not spec:
+        return {}
+    proof = shipped_proof(spec)
+    ledger, places = read_ledger(proof), partial(_places, proof)
+    return {r.name: PropertyCard(spec, proof, r, ledger, places) for r in records_of(protocol)}
+
+
+def _places(proof: type[Protocol], rule: str) -> Places:
+    return Places(
+        [ir.Place(str(found.file), found.line, 1) for found in guards(proof, rule_id(rule))],
+        [ir.Place(str(found.file), found.line, 1) for found in code_of(proof, rule)],
+    )

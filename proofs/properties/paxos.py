@@ -1,0 +1,140 @@
+"""The safety properties of Single-Decree Paxos, after Lamport's "Paxos Made Simple" (2001)."""
+
+from __future__ import annotations
+
+from model_check.study.record import Claim, CodeNote, Moment, Property, Story
+from spec.language import Scope
+from spec.rules import paxos as rules
+
+_SCOPE = Scope(acceptor=3, ballot=2, value=2)
+
+
+def _promise(ballot: int, *acceptors: str) -> tuple[str, ...]:
+    answers = (f"phase_1b(a={a}, m=Prepare(ballot={ballot}" for a in acceptors)
+    return (f"phase_1a(b={ballot})", *answers)
+
+
+def _vote(ballot: int, *acceptors: str) -> tuple[str, ...]:
+    return tuple(f"phase_2b(a={a}, m=Accept(ballot={ballot}" for a in acceptors)
+
+
+_FIRST_PROMISES = Moment("a1, a2 promise ballot 0", _promise(0, "a1", "a2"))
+
+IGNORED_REPORT = Story(
+    _SCOPE,
+    (
+        _FIRST_PROMISES,
+        Moment("ballot 0 chooses v1", ("phase_2a(b=0, v=v1", *_vote(0, "a1", "a2"))),
+        Moment("a2, a3 promise ballot 1; a2 reports v1", _promise(1, "a2", "a3")),
+        Moment("ballot 1 proposes v2", ("phase_2a(b=1, v=v2",)),
+        Moment("ballot 1 chooses v2", _vote(1, "a2", "a3")),
+    ),
+    without=rules.ADOPT_THE_VALUE.name,
+)
+
+UNASKED_VOTES = Story(
+    _SCOPE,
+    (
+        _FIRST_PROMISES,
+        Moment("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
+        Moment("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
+    ),
+    mistake="proofs.properties.paxos_mistake:Impatient",
+)
+
+AGREEMENT = Property(
+    "agreement",
+    title="Agreement",
+    says="At most one value is chosen.",
+    paper="Paxos Made Simple, sections 2.1 and 2.2",
+    idea=(
+        "A value is chosen if a quorum, such as a majority, votes for it in one ballot. A leader "
+        "proposes a value only if no lower ballot can ever choose another one."
+    ),
+    argument=(
+        Claim(
+            "A ballot has one proposal, and acceptors vote only for proposals.",
+            paper="2.2",
+            lemmas=("one_proposal_per_ballot", "validity"),
+            rules=(rules.ONE_VALUE.name,),
+            detail="So one ballot cannot choose two values.",
+        ),
+        Claim(
+            "An acceptor that has promised a ballot never votes in a lower one.",
+            paper="P1a",
+            lemmas=("promises_bind", "votes_bind"),
+            rules=(rules.KEEP_THE_PROMISE.name,),
+        ),
+        Claim(
+            "Its promise reports its highest vote. By 2, the report stays true.",
+            paper="phase 1b",
+            lemmas=("promises_report_votes", "promises_report_the_highest"),
+            rules=(rules.REPORT_THE_VOTE.name,),
+        ),
+        Claim(
+            "A leader adopts the highest vote that a quorum reports. Quorums overlap, so no lower "
+            "ballot can choose another value.",
+            paper="P2c",
+            lemmas=("proposals_are_safe",),
+            rules=(
+                rules.QUORUM_OF_PROMISES.name,
+                rules.ADOPT_THE_VALUE.name,
+                rules.QUORUMS_INTERSECT.name,
+            ),
+            detail=(
+                "Above that vote's ballot, the quorum blocks every lower ballot. In that ballot, "
+                "claim 1 excludes other values; below it, induction does."
+            ),
+        ),
+    ),
+    stories=(IGNORED_REPORT,),
+)
+
+VALIDITY = Property(
+    "validity",
+    title="Validity",
+    says="Only a proposed value is accepted or chosen.",
+    paper="Paxos Made Simple, section 2.1",
+    idea=(
+        "Acceptors only copy values. Each action preserves the property, so it needs no lemma and "
+        "none of the removable rules."
+    ),
+    argument=(
+        Claim(
+            "Only `phase_2b` casts a vote. It takes the ballot and the value from a proposal.",
+            paper="phase 2b",
+        ),
+        Claim("A chosen value has the votes of a quorum, so it was proposed.", paper="2.2"),
+    ),
+    stories=(UNASKED_VOTES,),
+    in_code=CodeNote(
+        "An acceptor votes only when it handles an Accept, and for that message's value",
+        near=rules.KEEP_THE_PROMISE.name,
+    ),
+)
+
+PROPERTIES = (AGREEMENT, VALIDITY)
+
+_QUORUMS = (rules.QUORUM_OF_PROMISES.name, rules.QUORUMS_INTERSECT.name)
+
+SYNONYMS = {
+    "consistency": (AGREEMENT.name,),
+    "only a single value is chosen": (AGREEMENT.name,),
+    "nontriviality": (VALIDITY.name,),
+    "P1": ("phase_2b",),
+    "P1a": (rules.KEEP_THE_PROMISE.name,),
+    "P2": (AGREEMENT.name,),
+    "P2a": ("proposals_are_safe",),
+    "P2b": ("proposals_are_safe",),
+    "P2c": ("proposals_are_safe",),
+    "phase 1": ("phase_1a", "phase_1b"),
+    "phase 2": ("phase_2a", "phase_2b"),
+    "prepare": ("phase_1a",),
+    "prepare request": ("phase_1a",),
+    "accept": ("phase_2a", "phase_2b"),
+    "accept request": ("phase_2a",),
+    "highest-numbered proposal": (rules.REPORT_THE_VOTE.name, rules.ADOPT_THE_VALUE.name),
+    "majority": _QUORUMS,
+    "quorum": _QUORUMS,
+}
+"""Lamport's words, where they are not just another spelling of a name in the proof."""

@@ -1,0 +1,19 @@
+"""A wrong Paxos. No removed rule breaks validity, but this new action does."""
+
+from __future__ import annotations
+
+from spec.consensus import Value
+from spec.language import action, require
+from spec.paxos import Accepted, Paxos, Proposal
+from spec.voting import Acceptor, Ballot
+
+
+class Impatient(Paxos, variant=True):
+    """If an acceptor could vote for a default value when no proposal arrives."""
+
+    @action("{a} votes for {v} in ballot {b}, unasked")
+    def vote_unasked(self, a: Acceptor, b: Ballot, v: Value) -> None:
+        """Acceptor a votes in the ballot that it has promised, without a proposal."""
+        require(self.max_bal[a] == b)
+        self.max_vote[a] = Proposal(b, v)
+        self.accepteds |= {Accepted(a, b, v)}

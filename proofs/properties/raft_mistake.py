@@ -1,0 +1,18 @@
+"""A wrong Raft. No removed rule breaks Leader Append-Only, but this new action does."""
+
+from __future__ import annotations
+
+from spec.language import action, require
+from spec.raft import Node, Raft, Role
+from spec.replicated_log import Index
+
+
+class Cancelling(Raft, variant=True):
+    """If a leader could delete an uncommitted entry whose client gives up."""
+
+    @action("{n} deletes its last entry")
+    def cancel_request(self, n: Node) -> None:
+        """Leader n deletes its last entry, although other nodes may have stored it."""
+        require(self.role[n] == Role.LEADER)
+        require(self.commit_index[n] < self.log[n].last)
+        self.log[n] = self.log[n].part(Index(1), self.log[n].last - 1)

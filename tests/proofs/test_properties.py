@@ -1,0 +1,222 @@
+"""The records of the properties agree with the ledgers and the runs, and `--why` prints them."""
+
+import json
+from dataclasses import replace
+from functools import cache
+
+import networkx as nx
+import pytest
+import z3
+
+from model_check.behaviour.verdict import violation
+from model_check.bounded.circuit import Solver
+from model_check.prove.graph import proof_graph
+from model_check.study.stories import run_of, take
+from proofs import shipped_proof
+from proofs.properties import BY_SPEC, names_of, paxos, raft, raft_stories
+from proofs.properties.cards import property_cards
+from proofs.rules import runs
+from proofs.rules.card import card, rule_names
+from proofs.study import supports
+from spec.language import ir
+from spec.language.values import rule_id
+from spec.paxos import Paxos
+from spec.raft import Raft
+from spec.rules import rules_of
+from tests.proofs.test_rule_cards import needs_of, printed
+from tests.proofs.test_why import OWN, says
+
+SPECS = {"raft": Raft, "paxos": Paxos}
+each_record = pytest.mark.parametrize(
+    ("spec", "record"), [pytest.param(s, r, id=r.name) for s in BY_SPEC for r in BY_SPEC[s]]
+)
+
+
+@cache
+def cards_of(spec):
+    return property_cards(SPECS[spec])
+
+
+@cache
+def graph_of(spec):
+    return proof_graph(shipped_proof(spec), supports(shipped_proof(spec)))
+
+
+@pytest.fixture
+def no_solver(monkeypatch):
+    for solver in (z3.Solver, Solver):
+        monkeypatch.setattr(solver, "__init__", lambda *_, **__: pytest.fail("a solver runs"))
+
+
+@each_record
+def test_an_argument_names_lemmas_of_its_property_and_rules_that_they_rest_on(spec, record):
+    needs, below = needs_of(spec), nx.descendants(graph_of(spec), record.name)
+    for claim in record.argument:
+        lemmas = {*claim.lemmas, *claim.helped_by}
+        assert lemmas <= {record.name, *below}
+        assert bool(claim.lemmas) == bool(below)
+        breaking = {step.question.rule for name in lemmas for step in needs.without_rules(name)}
+        for rule in claim.rules:
+            if rules_of(needs.protocol)[rule].is_assumption:
+                assert rule in runs.breaking(needs.protocol, claim.lemmas[0])
+            else:
+                assert rule_id(rule) in breaking, lemmas
+    for other in record.builds_on:
+        assert set(cards_of(spec)[other].record.argument[-1].lemmas) <= below
+
+
+@pytest.mark.parametrize("spec", SPECS)
+def test_each_rule_is_in_the_argument_of_the_property_that_its_run_breaks(spec):
+    stored = runs.stored_for(SPECS[spec])
+    assert {run.rule for run in stored} == set(rule_names(SPECS[spec]))
+    for run in stored:
+        assert run.rule in cards_of(spec)[run.violates].record.rules
+        assert run.scope.get("node", run.scope.get("acceptor")) == 3
+
+
+@each_record
+def test_each_story_breaks_this_very_property_and_only_by_its_mistake(spec, record):
+    found = list(cards_of(spec)[record.name].runs())
+    assert [run.story for run in found] == list(record.stories)
+    for run in found:
+        story, plain = run.story, run_of(SPECS[spec], run.story)
+        assert len(run.lanes) == 3
+        assert violation(plain.origin.protocol, record.name, plain) is not None
+        whole = SPECS[spec](story.scope)
+        assert violation(whole, record.name, take(whole, story.steps)) is None
+        if not story.mistake:
+            first = next(scene.turns_false for scene in run.scenes if scene.turns_false)
+            assert [int(first[0])] == record.claims_with(story.without)
+
+
+def test_the_arguments_without_lemmas_name_all_actions_that_matter():
+    def writers(spec, variable):
+        return [action.name for action in spec.ir.actions if variable in ir.written(action)]
+
+    assert writers(Raft, "log") == ["client_request", "handle_append_entries"]
+    assert writers(Paxos, "accepteds") == ["phase_2b"]
+
+
+def test_a_story_that_no_longer_breaks_its_property_is_not_shown():
+    shown, story = cards_of("paxos")["agreement"], paxos.IGNORED_REPORT
+    assert shown.run(replace(story, moments=story.moments[:-1])) is None
+    assert shown.run(replace(story, without="keep the promise")) is None
+    assert cards_of("paxos")["validity"].run(story) is None
+
+
+def test_figure_8_commits_before_the_election_and_loses_the_entry():
+    story = raft_stories.FIGURE_8
+    run = cards_of("raft")["leader_completeness"].run(story)
+    assert [s.turns_false for s in run.scenes] == ["", "", "", "1", "5, the property", ""]
+    assert run.scenes[3].cells == ("L3 [1] c1", "F2 [2]", "F3 [1]")
+    assert run.scenes[-1].cells == ("F4 [2]", "L4 [2]", "F4 [2]")
+    assert [entry.term for entry in run.dominoes.run.states[-1].committed.entries] == [1]
+    with_the_rule = take(Raft(story.scope), story.steps)
+    assert story.steps[len(with_the_rule.steps)] == "advance_commit(n=n1, i=1)"
+    assert len(card(needs_of("raft"), story.without).run.steps) == len(story.steps)
+
+
+@pytest.mark.slow
+@each_record
+def test_the_marks_lead_to_the_code(spec, record):
+    for rule in record.rules or [record.in_code.near]:
+        assert cards_of(spec)[record.name].places_of(rule).code
+
+
+@each_record
+@pytest.mark.usefixtures("no_solver")
+def test_why_prints_the_record(spec, record, capsys, monkeypatch):
+    monkeypatch.setattr("proofs.properties.cards.code_of", lambda *_: [])  # bears any refactor
+    text = printed(capsys, monkeypatch, spec, "--why", record.title)
+    assert text.startswith(f"{record.title} ({record.paper}; spec/{spec}.py:")
+    assert max(map(len, text.splitlines())) <= 80
+    assert all(f'"{rule}"' in text for rule in record.rules)
+    assert all(lemma in text for claim in record.argument for lemma in claim.lemmas)
+    assert "the property\n" in text
+
+
+def test_the_json_of_a_property_has_the_record_beside_the_lists(capsys, tmp_path):
+    says(capsys, "paxos", "--why", "agreement", "--json", tmp_path / "why.json")
+    found = json.loads((tmp_path / "why.json").read_text())
+    assert found.keys() >= {"lemma", "doc", "needs", "needed_by", "rules", "example", "open"}
+    last = {"step": 12, "lemma": "agreement", "causes": ["proposals_are_safe"]}
+    assert found["property"]["runs"][0]["dominoes"][-1] == last
+
+
+@pytest.mark.usefixtures("no_solver")
+def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(capsys):
+    text = says(capsys, "raft", "--why", "choosable_is_in_later_leaders")
+    assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] all start" in text
+    assert "a state (" not in text
+    assert "rests on the rule: candidate's log must be up to date" in text
+    assert text.endswith("in the argument for: leader_completeness (4)")
+
+
+@pytest.mark.parametrize(
+    ("text", "names"),
+    [
+        ("the Leader Append-Only Property", ["leader_append_only"]),
+        ("StateMachineSafety", ["state_machine_safety"]),
+        ("one vote per term", ["one_vote_per_term"]),
+        ("vote_once_per_term", ["vote once per term"]),
+        ("consistency check", ["AppendEntries consistency check"]),
+        ("section 5.4.1", ["candidate's log must be up to date"]),
+        ("fig. 8", ["Figure 8"]),
+        ("Figure 3", [record.name for record in raft.PROPERTIES]),
+        ("matchIndex[]", ["match_index"]),
+        ("append_entries", ["append_entries"]),
+        ("calls_are_slices", ["append_entries_are_slices"]),
+    ],
+)
+def test_a_name_in_any_spelling(text, names):
+    assert [meaning.name for meaning in names_of(shipped_proof("raft")).find(text)] == names
+
+
+@pytest.mark.parametrize(("spec", "synonyms"), [("raft", raft.SYNONYMS), ("paxos", paxos.SYNONYMS)])
+def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
+    names = names_of(shipped_proof(spec))
+    for words, meant in synonyms.items():
+        assert tuple(meaning.name for meaning in names.find(words)) == meant
+
+
+@pytest.mark.parametrize(
+    ("name", "part"),
+    [
+        ("choosable", "is not choosable. used by: choosable_stays_in_logs,"),
+        ("acked", "This is a history variable"),
+        ("become leader", "rules: leader needs a majority of votes"),
+        ("majority", '"commit needs a majority" (rule): A leader commits'),
+    ],
+)
+@pytest.mark.usefixtures("no_solver")
+def test_why_explains_other_names(capsys, name, part):
+    assert part in says(capsys, "raft", "--why", name)
+
+
+def test_a_proof_without_a_lemma(load_spec):
+    from ionian import prove
+
+    lock = load_spec(OWN).Lock
+    needed = prove(lock, without="One Owner")
+    assert [(o.action, o.lemma) for o in needed.open] == [("take", "mutex")]
+    assert needed.to_json()["without_lemmas"] == ["one_owner"]
+    assert needed.report.rstrip().endswith("--why one_owner")
+    needless = prove(lock, without="holders_asked")
+    assert needless.verdict == "proved"
+    assert "removed lemmas: holders_asked" in needless.report
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [
+        (
+            "--without Agreement",
+            "not the property `agreement`; to explain it, write --why agreement",
+        ),
+        ("--without shows_safe", "not the definition `shows_safe`"),
+        ("--without promises_bnd", "did you mean `promises_bind`?"),
+        ("--without votes_bind --lemma votes-bind", "cannot be both proved and removed"),
+    ],
+)
+def test_what_cannot_be_removed(capsys, words, message):
+    assert message in says(capsys, "paxos", *words.split(), status=2)
