@@ -24,7 +24,7 @@ Also in this folder:
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `graph.py`, `history.py`: drawings of the next states, and of a history.
 - `landmarks.py`: ways to the spec's witnesses, for a graph that is too large to draw.
-- `lemmas.py`: the lemmas of the protocol's proof, and which of them a run breaks first.
+- `lemmas.py`: the properties and lemmas of the proof, and the order in which a run breaks them.
 - `rules.py`: each rule in the paper, the spec, the code and the proof.
 - `search.py`: the shortest way to a violation.
 - `files.py`: what can be opened and saved.

@@ -16,7 +16,9 @@ Modules:
 - `code_proof.py`: `prove impl`.
 - `progress_proof.py`, `theorems.py`: `--progress`.
 - `simulated_runs.py`: `run`.
-- `why.py`, `lemma_list.py`: `prove --why`, with and without a name. `inference.py`:
+- `dominoes.py`: the order in which lemmas turn false.
+- `property.py`, `rule.py`, `definition.py`: `prove --why` for these.
+- `why.py`, `lemma_list.py`: `prove --why` for a lemma, and without a name. `inference.py`:
   `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`,
   `linearize`, `latency`.

@@ -11,6 +11,7 @@ import json
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import product
+from typing import cast
 
 from model_check.behaviour import itf
 from model_check.prove.wrong_steps import Clusters, Confirmed, Question
@@ -76,9 +77,13 @@ def _filled(value: itf.Json, initial: itf.Json, new: str, like: str) -> itf.Json
     """A map with entries for the node `new`: those of the node `like`, or else the initial ones."""
     if not isinstance(value, dict) or "#map" not in value:
         return value
-    known = {json.dumps(key): entry for key, entry in value["#map"]}
-    entries = []
-    for key, at_first in initial["#map"]:
+    known = {json.dumps(key): entry for key, entry in _entries(value)}
+    entries: list[itf.Json] = []
+    for key, at_first in _entries(initial):
         model = json.dumps(key).replace(json.dumps(new), json.dumps(like))
         entries.append([key, known.get(model, at_first)])
     return {"#map": entries}
+
+
+def _entries(encoded: itf.Json) -> list[list[itf.Json]]:
+    return cast("dict[str, list[list[itf.Json]]]", encoded)["#map"]
