@@ -1,25 +1,25 @@
-"""Why DurableRaft is safe, for any number of nodes, terms, entries, writes, crashes and reads.
+"""Why DurableRaft is safe, for any number of nodes, entries, crashes, reads and changes of members.
 
-The lemmas of `proofs/raft.py` still speak of the memory. One definition changes: a node can
-acknowledge an entry until a later term is on its *disk*. The lemmas in `durable/` say that a crash
-keeps the old ones true: each has a form for the last Ready and one for the disk.
+The lemmas of `proofs/deployed/` still speak of the memory. The lemmas in `durable/` say that a
+crash keeps them true: each has a form for the last Ready and one for the disk. Configurations need
+no such form, because a node's configuration follows from its log.
 """
 
 from __future__ import annotations
 
+from proofs.deployed_raft import DeployedRaftProof
 from proofs.durable.for_the_code import FactsForTheCode
-from proofs.raft import RaftProof
+from spec.durable_raft import DurableRaft
 
 
 class DurableRaftProof(FactsForTheCode):
     """DurableRaft with history variables and lemmas."""
 
-    theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof
-        *RaftProof.theorems,
-        "leaders_have_a_term",
-        "unknown_commits_are_later",
-        "commit_terms_are_on_disks",
-        "behind_leaders_are_deposed",
+    optional_parts = DurableRaft.optional_parts
+    side_conditions = ()  # type: ignore[assignment]  # there are no leases
+    rests_on = ("a node that loses its disk gets a new name",)  # type: ignore[assignment]  # shorter
+    theorems = (  # type: ignore[assignment]  # a longer tuple than that of DeployedRaftProof
+        *(n for n in DeployedRaftProof.theorems if n not in FactsForTheCode.dropped_lemmas),
         "logs_end_in_reached_terms",
         "leaders_are_recorded",
         "received_requests_are_of_later_terms",

@@ -8,7 +8,8 @@ The inherited sets hold all messages that a node has made. A leader's AppendEntr
 All others first go into a Ready, and are released when that Ready is written.
 
 ReadIndex (`reads=1`) has messages here, so that each step reads only one node and one message.
-The members are fixed, and there are no leases. `ionian prove durable-raft` proves this spec.
+With `members=1`, a node uses the latest configuration in its memory, and a crash brings back that
+of its disk. There are no leases. `ionian prove durable-raft` proves this spec.
 """
 
 from __future__ import annotations
@@ -61,8 +62,9 @@ class DurableRaft(DeployedRaft, variant=True):
     """DeployedRaft with writes in flight, withheld messages, and crashes that tear a write."""
 
     default_scope = Scope(node=2, term=2, index=1, value=1, round=1)
-    leaves_out = "membership changes, leases"
-    dropped_switches = ("members", "leases")
+    leaves_out = "leases"
+    dropped_switches = ("leases",)
+    optional_parts = (Scope(members=1, term=1),)
     # These steps stand for a disk in DeployedRaft. The write and `restart` replace them.
     dropped_actions = (
         "compact",
@@ -194,6 +196,13 @@ class DurableRaft(DeployedRaft, variant=True):
     def adopt_term(self, n: Node, t: Term) -> None:
         """Node n hears of any term: the node that spoke of it may have lost it in a crash."""
         self.observe_term(n, t)
+
+    @action("{n} forgets which entries {peer} has")
+    def forget_follower(self, n: Node, peer: Node) -> None:
+        """Leader n drops a node that has left. If the node is added again, n begins anew."""
+        require(self.members)
+        require(self.role[n] == Role.LEADER)
+        self.match_index[n, peer] = Index(0)
 
     # --- The write
 

@@ -17,6 +17,10 @@ RENAMED = {
     "calls_show_the_entry_before": "append_entries_show_the_entry_before",
     "office_matches_role": "state_matches_role",
     "servers_know_commit_points": "nodes_know_commit_points",
+    "commit_points_are_on_disks": "counts_have_quorums",
+    "commit_terms_are_on_disks": "electors_are_on_disk",
+    "behind_leaders_are_deposed": "behind_leaders_are_spoiled",
+    "stale_reads_have_lost_a_quorum": "stale_reads_are_refused",
     "offices": "leaders",
     "Office": "Leadership",
 }

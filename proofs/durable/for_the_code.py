@@ -8,12 +8,15 @@ Each is a theorem: it follows from the other lemmas.
 from __future__ import annotations
 
 from proofs.durable.reads import DurableReads
+from spec.durable_raft import DurableRaft
 from spec.language import lemma
 from spec.raft import Leadership, Node, Role
 
 
 class FactsForTheCode(DurableReads):
     """What holds for a node, and for every message that can reach it."""
+
+    optional_parts = DurableRaft.optional_parts
 
     @lemma("for the code")
     def logs_end_in_reached_terms(self) -> bool:

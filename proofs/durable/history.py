@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
-from proofs.raft import RaftProof
+from proofs.deployed_raft import DeployedRaftProof
 from spec.durable_raft import DurableRaft, Round
-from spec.language import History, Map, Quorum, Seq, Set, action, is_quorum
-from spec.raft import Node, RequestVote, Role
+from spec.language import History, Map, Seq, Set, action
+from spec.raft import Node
 from spec.replicated_log import Entry, Index, Term, Value
 
 
-class DurableHistory(RaftProof, DurableRaft):
-    """DurableRaft with the history of Raft's proof. A crash takes back what was not written."""
+class DurableHistory(DeployedRaftProof, DurableRaft):
+    """DurableRaft with the history of DeployedRaft. A crash takes back what was not written."""
 
+    optional_parts = DurableRaft.optional_parts
     order = (Term, Node, Index, Round, Value)  # type: ignore[assignment]  # one more sort
-    # A node remembers a vote from its disk. That it was cast matters to no lemma here.
-    dropped_lemmas = ("remembered_vote_was_cast",)
+    dropped_lemmas = (  # type: ignore[assignment]  # a longer tuple
+        # A node remembers a vote from its disk. That it was cast matters to no lemma here.
+        "remembered_vote_was_cast",
+        # Changing quorums make this one false.
+        "winner_has_choosable",
+        # Only `lose_unwritten` and leases need these.
+        "only_followers_acknowledge",
+        "winners_term_is_unused",
+        "committers_have_waited",
+        "lease_reads_are_fresh",
+    )
 
     ready_acked: History[Map[tuple[Node, Term], Index]]
     """`acked` at the node's last Ready."""
@@ -26,21 +36,6 @@ class DurableHistory(RaftProof, DurableRaft):
         super().init()
         self.ready_acked = Map({(n, t): Index(0) for n in Node for t in Term})
         self.disk_acked = Map({(n, t): Index(0) for n in Node for t in Term})
-
-    @action
-    def handle_request_vote(self, n: Node, m: RequestVote) -> None:
-        """Only a granted request is a vote."""
-        earlier = self.votes
-        super().handle_request_vote(n, m)
-        if not self.grants_vote(n, m):
-            self.votes = earlier
-
-    @action
-    def acknowledge_committed(self, n: Node) -> None:
-        """The node acknowledges the log of its term up to its commit index."""
-        super().acknowledge_committed(n)
-        t = self.current_term[n]
-        self.acked[n, t] = max(self.acked[n, t], self.commit_index[n])
 
     @action
     def begin_write(self, n: Node) -> None:
@@ -76,10 +71,6 @@ class DurableHistory(RaftProof, DurableRaft):
 
     # --- Definitions
 
-    def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
-        """Whether each member of q has acknowledged an entry, or has no later term on its disk."""
-        return all(i <= self.acked[v, t] or self.disk_term[v] <= t for v in q)
-
     def on_disk(self, t: Term, v: Node, candidate: Node) -> bool:
         """Whether the disk of node v keeps it from any other vote in term t."""
         return t < self.disk_term[v] or (t == self.disk_term[v] and self.disk_vote[v] == candidate)
@@ -99,11 +90,3 @@ class DurableHistory(RaftProof, DurableRaft):
     def follows_leaders(self, log: Seq[Index, Entry]) -> bool:
         """Whether the author of each entry had the same log up to that entry."""
         return all(self.agrees(log, self.leader_log[log[i].term], i) for i in log.indices())
-
-    def may_win(self, n: Node) -> bool:
-        """Whether node n may become leader."""
-        return (
-            self.role[n] == Role.CANDIDATE
-            and is_quorum(self.votes_granted[n], Node)
-            and self.disk_term[n] == self.current_term[n]
-        )

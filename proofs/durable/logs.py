@@ -1,19 +1,22 @@
 """Why committed entries stay, although a crash may tear a write.
 
-A leader counts only acknowledgements that are on a disk, and no write touches a choosable entry
+A leader counts only acknowledgements that are on a disk, and no write touches an intact entry
 that the disk has acknowledged.
 """
 
 from __future__ import annotations
 
 from proofs.durable.votes import DurableVotes
-from spec.language import is_quorum, lemma, quorums
+from spec.durable_raft import DurableRaft
+from spec.language import Set, action_property, lemma
 from spec.raft import Node, Role
 from spec.replicated_log import Term
 
 
 class DurableLogs(DurableVotes):
     """Lemmas about logs and acknowledgements in memory, in the Ready and on the disk."""
+
+    optional_parts = DurableRaft.optional_parts
 
     # --- Logs
 
@@ -39,6 +42,19 @@ class DurableLogs(DurableVotes):
     def disk_logs_follow_leaders(self) -> bool:
         """`logs_follow_leaders`, for the disk."""
         return all(self.follows_leaders(self.disk_log[n]) for n in Node)
+
+    @action_property
+    def configurations_stay(self, after: DurableLogs) -> bool:
+        """An entry keeps the configuration that its leader has given it, also through crashes.
+
+        So the code may carry a configuration in the entry itself.
+        """
+        return not self.members or all(
+            after.configuration[t, i] == self.configuration[t, i]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+        )
 
     # --- Acknowledgements
 
@@ -102,78 +118,51 @@ class DurableLogs(DurableVotes):
             if self.role[n] == Role.LEADER
         )
 
-    # --- Choosable entries survive a torn write
+    # --- Intact entries survive a torn write
 
-    @lemma("disk: choosable entries")
+    @lemma("disk: intact entries")
     def choosable_stays_in_readys(self) -> bool:
-        """A Ready has its acknowledged choosable entries, and the next write spares them."""
+        """A Ready has its acknowledged intact entries, and the next write spares them.
+
+        The memory may already follow a later leader that lacks the entry. So each copy asks
+        whether the entry is intact up to its own term.
+        """
         return all(
-            self.has(self.ready_log[n], i, t) and i <= self.unchanged[n]
+            self.has(self.ready_log[n], i, t)
+            and (u < self.current_term[n] or i <= self.unchanged[n])
             for t in Term
             for i in self.leader_log[t].indices()
             if self.leader_log[t][i].term == t
             for n in Node
             if i <= self.ready_acked[n, t]
-            for q in quorums(Node)
-            if self.choosable(t, i, q)
+            for u in Term
+            if self.ready_term[n] <= u and self.intact(t, i, u)
         )
 
-    @lemma("disk: choosable entries")
+    @lemma("disk: intact entries")
     def choosable_stays_on_disks(self) -> bool:
-        """A disk has its acknowledged choosable entries, and the present write spares them."""
+        """A disk has its acknowledged intact entries, and the present write spares them."""
         return all(
-            self.has(self.disk_log[n], i, t) and i <= self.written[n]
+            self.has(self.disk_log[n], i, t) and (u < self.ready_term[n] or i <= self.written[n])
             for t in Term
             for i in self.leader_log[t].indices()
             if self.leader_log[t][i].term == t
             for n in Node
             if i <= self.disk_acked[n, t]
-            for q in quorums(Node)
-            if self.choosable(t, i, q)
-        )
-
-    @lemma("choosable entries")
-    def winner_has_choosable(self) -> bool:
-        """A candidate that may win has every choosable entry of earlier terms."""
-        return all(
-            self.has(self.log[n], i, t)
-            for n in Node
-            if self.may_win(n)
-            for t in Term
-            if t < self.current_term[n]
-            for i in self.leader_log[t].indices()
-            if self.leader_log[t][i].term == t
-            for q in quorums(Node)
-            if self.choosable(t, i, q)
+            for u in Term
+            if self.disk_term[n] <= u and self.intact(t, i, u)
         )
 
     # --- Commitment
 
-    @lemma("commitment")
-    def winner_has_committed(self) -> bool:
-        """A candidate that may win has every entry that was committed in an earlier term."""
+    @lemma("counts")
+    def counts_have_quorums(self) -> bool:
+        """A quorum has acknowledged a counted entry, and no crash takes that back."""
         return all(
-            i <= self.log[n].last and self.log[n][i] == self.committed[i]
-            for n in Node
-            if self.may_win(n)
-            for i in self.committed.indices()
-            if i <= self.commit_point[self.current_term[n]].index
-        )
-
-    @lemma("disk: commitment")
-    def commit_points_are_on_disks(self) -> bool:
-        """Every commit point rests on final acknowledgements of a quorum."""
-        return all(
-            is_quorum(
-                {
-                    v
-                    for v in Node
-                    if self.commit_point[t].by <= self.disk_acked[v, self.commit_point[t].term]
-                },
-                Node,
+            self.decides(
+                Set({v for v in Node if x.by <= self.disk_acked[v, x.term]}), self.counted_in(x)
             )
-            for t in Term
-            if self.commit_point[t].index > 0
+            for x in self.counts
         )
 
     @lemma("disk: commitment")

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from proofs.durable.history import DurableHistory
-from proofs.raft_history import Vote
-from spec.language import is_quorum, lemma
+from spec.durable_raft import DurableRaft
+from spec.language import lemma
 from spec.raft import Node, Role
 
 
 class DurableVotes(DurableHistory):
     """Lemmas about terms and votes in memory, in the Ready and on the disk."""
+
+    optional_parts = DurableRaft.optional_parts
 
     @lemma("disk: terms and votes")
     def terms_reach_the_disk_in_order(self) -> bool:
@@ -106,19 +108,11 @@ class DurableVotes(DurableHistory):
             if v != n
         )
 
-    @lemma("terms and votes")
-    def leaders_were_elected(self) -> bool:
-        """Every leader got written votes of a quorum in its term."""
+    @lemma("disk: terms and votes")
+    def electors_are_on_disk(self) -> bool:
+        """The electors of a term have written their votes."""
         return all(
-            is_quorum(
-                {
-                    v
-                    for v in Node
-                    if Vote(x.term, v, x.node) in self.votes and self.on_disk(x.term, v, x.node)
-                },
-                Node,
-            )
-            for x in self.leaders
+            self.on_disk(x.term, v, x.node) for x in self.leaders for v in self.electors[x.term]
         )
 
     @lemma("disk: terms and votes")

@@ -160,4 +160,31 @@ _OF_A_READ = (
     ),
 )
 
-RULES = (*_FIGURE_2, *_OF_A_WRITE, *_OF_A_READ)
+_CHANGES = (
+    *_VOTES,
+    "change_members",
+    "append_entries",
+    "handle_append_entries",
+    "write_log",
+    "advance_commit",
+)
+_MEMBERS = _TWO_TERMS.replace(members=1)
+_ONE_CHANGE = Search(_MEMBERS, _DIRECT, _CHANGES)
+_TWO_CHANGES = Search(_MEMBERS.replace(index=2), _DIRECT, (*_CHANGES, "handle_append_reply"))
+
+_OF_A_CHANGE = (
+    deployed_raft.ONE_CHANGE.broken_at(_TWO_CHANGES),
+    deployed_raft.END_THE_JOINT.broken_at(_TWO_CHANGES),
+    deployed_raft.BOTH_MAJORITIES.broken_at(_ONE_CHANGE),
+    deployed_raft.ONE_VOTER.broken_at(_TWO_CHANGES),
+    deployed_raft.COMMIT_BEFORE_A_CHANGE.broken_at(
+        # Two leaders each keep one of two voters. Neither needs to send its entry.
+        Search(
+            _MEMBERS.replace(term=3),
+            (*(name for name in _IN_TURN if name != "one_vote_for_a_candidate"), "no_snapshots"),
+            (*_VOTES, "bootstrap", "change_members", "write_log", "advance_commit"),
+        )
+    ),
+)
+
+RULES = (*_FIGURE_2, *_OF_A_WRITE, *_OF_A_READ, *_OF_A_CHANGE)

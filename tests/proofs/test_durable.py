@@ -30,7 +30,7 @@ def test_the_proof_adds_only_history_and_lemmas():
     assert not any(cls.is_variant for cls in added)
     assert {v.kind for v in proof.ir.variables if v not in spec.ir.variables} == {"history"}
     assert [a.name for a in proof.ir.actions] == [a.name for a in spec.ir.actions]
-    steps = {"init", *(a.name for a in spec.ir.actions)}
+    steps = {"init", *spec.dropped_actions, *(a.name for a in spec.ir.actions)}
     methods = {name for c in added for name, f in vars(c).items() if isinstance(f, FunctionType)}
     assert methods & set(dir(spec)) <= steps
     assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
@@ -68,16 +68,16 @@ NEEDED_BY = {
     "a request for votes waits": ("handle_request_vote", "candidates_of_others_are_on_disk"),
     "an acknowledgement waits for the write": ("handle_append_reply", "matches_are_on_disk"),
     "a leader's term is on disk": ("become_leader", "leaders_are_on_disk"),
-    "a leader counts only its written copy": ("advance_commit", "commit_points_are_on_disks"),
+    "a leader counts only its written copy": ("advance_commit", "counts_have_quorums"),
     "the hard state is written first": ("write_log", "copies_know_commit_points"),
     "a write leaves unchanged entries alone": ("write_log", "choosable_stays_on_disks"),
     "a snapshot is of entries handed out": ("write_log", "snapshots_follow_commits"),
     "a write ends with the hard state on disk": ("finish_write", "votes_wait"),
     "a write ends with the log on disk": ("finish_write", "choosable_stays_on_disks"),
-    "read at the commit index or later": ("begin_read", "stale_reads_have_lost_a_quorum"),
-    "read at an entry of the term": ("begin_read", "stale_reads_have_lost_a_quorum"),
+    "read at the commit index or later": ("begin_read", "stale_reads_are_refused"),
+    "read at an entry of the term": ("begin_read", "stale_reads_are_refused"),
     "confirm no earlier term": ("answer_probe", "departed_nodes_confirm_nothing"),
-    "a read needs echoes of a later round": ("confirm_read", "departed_nodes_confirm_nothing"),
+    "a read needs echoes of a later round": ("confirm_read", "stale_reads_are_refused"),
     "a read needs a majority": ("answer_read", "no_stale_read"),
 }
 
@@ -103,5 +103,5 @@ def test_the_proof_fails_without_a_rule():
 @pytest.mark.slow
 def test_the_whole_proof():
     found = prove(LOAD, jobs=1)
-    assert (found.verdict, found.to_json()["switches"]) == ("proved", ["reads"])
+    assert (found.verdict, found.to_json()["switches"]) == ("proved", ["members", "reads"])
     assert {fact.name for fact in FACTS} < {outcome.obligation.lemma for outcome in found.outcomes}

@@ -1,7 +1,7 @@
-"""Plays scripted runs of DurableRaft: for each rule of disks and reads, one that it prevents."""
+"""Plays scripted runs of DurableRaft: for a rule, one that it prevents."""
 
 from spec.durable_raft import Echo, Probe, Round
-from spec.language import Scope, State, Step
+from spec.language import Scope, Set, State, Step
 from spec.quorums import weighted
 from spec.raft import Node
 from spec.replicated_log import Index, Value
@@ -20,10 +20,10 @@ SENDERS = {
 class Play:
     """Takes steps in CPython, and notes the invariants that a state violates."""
 
-    def __init__(self, spec, without=(), alone=False):
+    def __init__(self, spec, without=(), alone=False, members=False):
         """With `alone`, node A is a quorum by itself."""
         quorums = {"node": weighted((1, 0, 0))} if alone else None
-        self.spec = spec(SCOPE, without=without, quorums=quorums)
+        self.spec = spec(SCOPE.replace(members=int(members)), without=without, quorums=quorums)
         [self.state] = self.spec.initial_states()
         self.steps = []
         self.newest = {}
@@ -96,6 +96,14 @@ class Play:
     def replicate(self, n, peer, term, *writers):
         self.elect(n, peer, term)
         self.append(n, peer, *writers)
+
+    def change(self, n, *voters, joint=False):
+        self.take("change_members", n, Value(0), Set(voters), joint)
+
+    def commit_alone(self, n):
+        """Write the leader's log, and commit its next entry without any other node."""
+        self.write(n)
+        self.take("advance_commit", n, self.state.log[n].last)
 
     def probe(self, n, peer, number):
         """Send a probe, and let a peer answer it."""
@@ -293,3 +301,62 @@ def read_of_a_new_leader(r):
     r.take("begin_read", B, NONE)
     r.probe(B, C, 1)
     r.answer(B, B, C)
+
+
+@without("a joint configuration needs both majorities", "leader_completeness")
+def new_voters_decide_alone(r):
+    """A makes itself the only voter. The old voters know nothing of it."""
+    r.elect(A, B, 1)
+    r.change(A, A, joint=True)
+    r.commit_alone(A)
+    r.elect(B, C, 2)
+
+
+@without("one change at a time", "leader_completeness")
+def joint_configuration_is_left_at_once(r):
+    """The same, because A does not wait for the commit of the joint configuration."""
+    r.elect(A, B, 1)
+    r.change(A, A, joint=True)
+    r.change(A, A)
+    r.commit_alone(A)
+    r.elect(B, C, 2)
+
+
+def leave_all_others_out(r):
+    r.send(A, B)
+    r.write(A)
+    r.write(B)
+    r.commit(A, B)
+    r.change(A, A)
+    r.commit_alone(A)
+    r.elect(B, C, 2)
+
+
+@without("a simple change concerns one voter", "leader_completeness")
+def two_voters_leave_in_one_entry(r):
+    """B and C are still a majority of the voters that they know."""
+    r.elect(A, B, 1)
+    r.take("client_request", A, Value(0))
+    leave_all_others_out(r)
+
+
+@without("end the joint configuration first", "leader_completeness")
+def joint_configuration_ends_elsewhere(r):
+    """B and C are a quorum of the joint configuration, and A is one of its successor."""
+    r.elect(A, B, 1)
+    r.change(A, A, B, C, joint=True)
+    leave_all_others_out(r)
+
+
+@without("commit before a change", "leader_completeness")
+def crash_takes_a_change_back(r):
+    """A adds C, and loses that entry in a crash. Then it removes B, which elects C."""
+    r.take("bootstrap", Set({A, B}))
+    r.elect(A, B, 1)
+    r.change(A, A, B, C)
+    r.send(A, C)
+    r.take("restart", A)
+    r.elect(A, B, 2)
+    r.change(A, A)
+    r.commit_alone(A)
+    r.elect(C, B, 3)

@@ -22,11 +22,12 @@ BY_RULE = {experiment.rule: experiment for experiment in EXPERIMENTS["DurableRaf
 def test_a_rule_refuses_a_run_that_would_violate_a_property(rule):
     steps, violated = PREVENTED[rule]
     alone = steps is term_is_led_twice
-    careful = Play(DurableRaft, alone=alone)
+    members = "members" in BY_RULE[rule].scope.sizes
+    careful = Play(DurableRaft, alone=alone, members=members)
     with pytest.raises(ForbiddenByRule):
         steps(careful)
     assert careful.violated == set()
-    careless = Play(DurableRaft, without=(rule,), alone=alone)
+    careless = Play(DurableRaft, without=(rule,), alone=alone, members=members)
     steps(careless)
     assert violated in careless.violated
 
@@ -91,12 +92,23 @@ def test_the_witnesses_that_need_more_than_the_default_scope():
     assert play.violated == set()
 
 
-@pytest.mark.parametrize("switch", ["members", "leases"])
-def test_members_and_leases_are_refused(switch, capsys):
-    with pytest.raises(ScopeError, match=f"DurableRaft does not cover `{switch}`"):
-        DurableRaft(ONE_TERM.replace(**{switch: 1}))
-    assert run(["check", "durable-raft", f"--{switch}", "1"]) == 2
-    assert f"unknown option --{switch}" in capsys.readouterr().err
+def test_leases_are_refused(capsys):
+    with pytest.raises(ScopeError, match="DurableRaft does not cover `leases`"):
+        DurableRaft(ONE_TERM.replace(leases=1))
+    assert run(["check", "durable-raft", "--leases", "1"]) == 2
+    assert "unknown option --leases" in capsys.readouterr().err
+
+
+def test_a_crash_brings_back_the_configuration_of_the_disk():
+    play = Play(DurableRaft, members=True)
+    play.elect(A, B, 1)
+    play.change(A, A, B, joint=True)
+    play.send(A, C)
+    with pytest.raises(ForbiddenByRule):
+        play.take("advance_commit", A, ONE)
+    play.take("restart", C)
+    play.elect(C, B, 2)  # the joint configuration would need A
+    assert play.violated == set()
 
 
 def test_without_reads_a_state_has_no_rounds():
