@@ -55,7 +55,10 @@ class Search:
         for seed in range(self.seeds):
             self.prover.limits = replace(limits, seed=seed)
             began = time.process_time()
-            discharged = self.prover.check(query, support, limit) == z3.unsat
+            discharged = (
+                self.prover.confirms(query, support, limit)
+                or self.prover.check(query, support, limit) == z3.unsat
+            )
             worst = max(worst, time.process_time() - began)
             if not discharged:
                 break

@@ -36,7 +36,8 @@ step of a small cluster is also a step of the unbounded encoding, so it answers 
 **Few lemmas** (`prover.py`). With few lemmas a query is quick; with all of them it often never
 ends. The prover first tries what served before, then the lemma alone, then the lemmas that share
 most symbols with the query, then all. If a change gives an action other paths, it tries what served
-any of the old ones.
+any of the old ones. What served before goes first to Z3's bare core: with matching alone, then with
+only the axioms that concern the query (`relevance.py`), and with several seeds if it was slow.
 
 **Ledger** (`ledger.py`). The file beside a proof records the lemmas that discharged each
 obligation, the time, the solver and the seed. It only decides what is tried first. A wrong ledger

@@ -9,7 +9,7 @@ lemma after it. Then the obligation is discharged.
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
 import z3
@@ -21,9 +21,10 @@ from model_check.prove.environment import Frame, Ground, State
 from model_check.prove.formulas import Formulas
 from model_check.prove.needs_scope import refuse_unknown
 from model_check.prove.refinement import Abstraction
+from model_check.prove.relevance import Relevance
 from model_check.prove.sort_ends import body_of, in_scope
 from model_check.prove.sort_order import order_of
-from model_check.prove.sorts import FALSE, Universe
+from model_check.prove.sorts import FALSE, Universe, assert_all
 from model_check.prove.steps import Path, Steps
 from model_check.prove.values import Signature, Value
 from spec.language import Protocol, ir
@@ -139,6 +140,7 @@ class Encoding:
         self.ir = protocol.ir
         self.obligations = obligations_of(protocol)
         self._reads = _reads_of_lemmas(self.ir)
+        self._relevance = Relevance()
         self.universe = Universe(self.ir, order_of(protocol))
         self.signature = self.signature_class(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
@@ -169,6 +171,10 @@ class Encoding:
     def axioms(self) -> list[z3.BoolRef]:
         """The axioms for orders, quorums and the types of variables."""
         return [*self.universe.axioms, *self.signature.axioms]
+
+    def axioms_for(self, formulas: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
+        """The axioms that concern some formulas."""
+        return self._relevance.among(self.axioms, formulas)
 
     @property
     def totality(self) -> dict[str, z3.BoolRef]:
@@ -211,12 +217,12 @@ class Encoding:
             return found, next(names)
 
     def _possible(self, path: Path) -> bool:
-        solver = z3.Solver(ctx=z3.Context())
+        solver = z3.SimpleSolver(ctx=z3.Context())
         # This limit counts the solver's steps, not seconds, so that the set of paths does not
         # depend on the machine's load.
         solver.set("rlimit", 2_000_000)
         solver.set("ctrl_c", False)
-        solver.add(*(f.translate(solver.ctx) for f in (*self.axioms, *path.facts)))
+        assert_all(solver, (*self.axioms_for(path.facts), *path.facts))
         return bool(solver.check() != z3.unsat)
 
     def queries(self, obligation: Obligation) -> list[Query]:

@@ -37,6 +37,7 @@ from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
 from model_check.prove.sort_order import order_of
 from model_check.prove.switched_off import left_off, provable_part, refuse_left_off, whole_of
+from spec.former_names import present_name
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
 from spec.language.protocol import refresh
@@ -374,7 +375,7 @@ def check_provable(protocol: type[Protocol]) -> None:
                 f"the name `{prop.name}` is reserved in this proof; rename this method"
             )
         for used in prop.uses:
-            if used not in (*known, *facts, *protocol.dropped_lemmas):
+            if present_name(used, known) not in (*known, *facts, *protocol.dropped_lemmas):
                 instead = nearest_or(used, [*known, *facts], "name an invariant or a lemma")
                 raise prop.place.error(
                     f"`uses` of `{prop.name}` names `{used}`, which is not a lemma; {instead}"

@@ -25,7 +25,9 @@ from model_check.prove.obligations import (
     Obligation,
     Query,
 )
-from model_check.prove.sorts import subterms
+from model_check.prove.relevance import symbols
+from model_check.prove.sorts import assert_all
+from spec.former_names import present_name
 from spec.language import Protocol
 
 STEPS_PER_SECOND, CLOCK_FACTOR = 4_000_000, 10
@@ -33,6 +35,9 @@ STEPS_PER_SECOND, CLOCK_FACTOR = 4_000_000, 10
 are given to Z3 in such steps. So its answers do not depend on the machine's load. The clock ends a
 query only after CLOCK_FACTOR times its seconds.
 """
+
+_MATCHING, _RESTART = 0.15, 0.5
+"""The seconds of the attempts with a hint: by matching alone, and then for each seed."""
 
 _USES = "uses "
 """The prefix of the names by which an unsat core refers to lemmas. No function in a query has such
@@ -130,11 +135,11 @@ class Prover:
         began = time.perf_counter()
         queries = self.encoding.queries(obligation)
         used: list[Support] = []
-        looked = False
+        looked, patience = False, 0.0 if hint is None else 5 * hint.seconds
         for query, known in zip(queries, self.hinted(hint, len(queries)), strict=True):
-            support = self.at_once(
-                query, obligation, known, max(1.0, 5 * hint.seconds) if hint is not None else 1.0
-            )
+            support = self.as_before(query, obligation, known, patience)
+            if support is None:
+                support = self.at_once(query, obligation, known, max(1.0, patience))
             if support is None and not looked:
                 looked, found = True, self.small_step(obligation)
                 if found is not None:
@@ -188,6 +193,40 @@ class Prover:
             return None
         return self.clusters.find(obligation, min(self.limits.timeout, seconds_for_query()))
 
+    def as_before(
+        self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
+    ) -> Support | None:
+        """The usable lemmas of a hint, if `confirms` refutes the query with them."""
+        if hint is None:
+            return None
+        usable = {*self.usable(obligation), *self.encoding.totality}
+        support = tuple(name for name in hint if name in usable)
+        return support if self.confirms(query, support, seconds) else None
+
+    def confirms(self, query: Query, support: Support, seconds: float) -> bool:
+        """Whether short attempts refute a query for which the right lemmas are known.
+
+        Matching of terms decides most such queries. The time of the others varies widely with the
+        seed, so several short attempts are surer than a long one.
+        """
+        if z3.is_false(query.goal):
+            return True
+        if query.is_arithmetic:
+            return False
+        most = self.limits.timeout / 4
+        solver = self._solver(min(_MATCHING, most), is_bare=True)
+        solver.set("mbqi", False)
+        if self._ask(solver, self.formulas(query, support), _MATCHING) == z3.unsat:
+            return True
+        own = [*query.facts, query.goal, *map(self.known, support)]
+        formulas = [*self.encoding.axioms_for(own), *own]
+        for attempt in range(max(1, int(min(seconds, most) / _RESTART))):
+            solver = self._solver(min(_RESTART, most), is_bare=True)
+            solver.set("random_seed", self.limits.seed + attempt)
+            if (result := self._ask(solver, formulas, _RESTART)) != z3.unknown:
+                return bool(result == z3.unsat)
+        return False
+
     def at_once(
         self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
     ) -> Support | None:
@@ -238,7 +277,8 @@ class Prover:
             yield hint
         stated = self.encoding.properties.get(obligation.lemma)
         if stated is not None and stated.uses:
-            yield (*own, *(name for name in stated.uses if name in usable))
+            named = (present_name(name, self.encoding.properties) for name in stated.uses)
+            yield (*own, *(name for name in named if name in usable))
         if usable:
             yield own
             # Leave out lemmas that produce ever new terms, at first.
@@ -268,10 +308,13 @@ class Prover:
         """
         if query is UNTOUCHED:
             return z3.unsat
-        solver = self._solver(seconds)
-        context = solver.ctx
+        return self._ask(self._solver(seconds), self.formulas(query, support), seconds)
+
+    def _ask(
+        self, solver: z3.Solver, formulas: Sequence[z3.BoolRef], seconds: float
+    ) -> z3.CheckSatResult:
         try:
-            solver.add(*(formula.translate(context) for formula in self.formulas(query, support)))
+            assert_all(solver, formulas)
             result = solver.check()
             self._spent = solver.statistics().get_key_value("rlimit count") / STEPS_PER_SECOND
         except z3.Z3Exception as error:
@@ -281,10 +324,15 @@ class Prover:
         self._reason = solver.reason_unknown() if result == z3.unknown else ""
         return result
 
-    def _solver(self, seconds: float) -> z3.Solver:
-        solver = z3.Solver(ctx=z3.Context())
+    def _solver(self, seconds: float, is_bare: bool = False) -> z3.Solver:
+        """A new solver. A bare one is Z3's core, without the tactics that rewrite a query first."""
+        solver = (z3.SimpleSolver if is_bare else z3.Solver)(ctx=z3.Context())
         solver.set("rlimit", z3_limit(seconds * STEPS_PER_SECOND))
-        solver.set("timeout", z3_limit(1000 * min(CLOCK_FACTOR * seconds, seconds_for_query())))
+        # A short attempt must not depend on the machine's load.
+        by_the_clock = CLOCK_FACTOR * (
+            max(seconds, self.limits.timeout / 8) if is_bare else seconds
+        )
+        solver.set("timeout", z3_limit(1000 * min(by_the_clock, seconds_for_query())))
         solver.set("random_seed", self.limits.seed)
         solver.set("ctrl_c", False)
         return solver
@@ -315,16 +363,6 @@ class Prover:
             if self.check(query, fewer, seconds) == z3.unsat:
                 kept.remove(name)
         return tuple(kept)
-
-
-def symbols(formulas: Sequence[z3.ExprRef]) -> frozenset[str]:
-    """The functions and relations that occur in formulas."""
-    used = (item.decl() for item in subterms(formulas) if z3.is_app(item) and item.num_args() > 0)
-    return frozenset(
-        f.name()
-        for f in used
-        if f.kind() == z3.Z3_OP_UNINTERPRETED and not f.name().startswith("le_")
-    )
 
 
 def feeds_itself(formula: z3.ExprRef, outer: frozenset[str] = frozenset()) -> bool:

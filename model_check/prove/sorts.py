@@ -313,3 +313,14 @@ def subterms(formulas: Iterable[z3.ExprRef]) -> Iterator[z3.ExprRef]:
             seen.add(item.get_id())
             yield item
             stack.extend([item.body()] if z3.is_quantifier(item) else item.children())
+
+
+def assert_all(solver: z3.Solver, formulas: Iterable[z3.BoolRef]) -> None:
+    """Give formulas to a solver that has a context of its own.
+
+    The type checks of `translate` and `add` would take longer than most queries.
+    """
+    target = solver.ctx.ref()
+    for formula in formulas:
+        copy = z3.BoolRef(z3.Z3_translate(formula.ctx.ref(), formula.ast, target), solver.ctx)
+        z3.Z3_solver_assert(target, solver.solver, copy.ast)
