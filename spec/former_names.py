@@ -20,7 +20,7 @@ RENAMED = {
     "commit_points_are_on_disks": "counts_have_quorums",
     "commit_terms_are_on_disks": "electors_are_on_disk",
     "behind_leaders_are_deposed": "behind_leaders_are_spoiled",
-    "stale_reads_have_lost_a_quorum": "stale_reads_are_refused",
+    "winner_has_choosable": "winner_has_counted",
     "offices": "leaders",
     "Office": "Leadership",
 }

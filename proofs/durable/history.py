@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from proofs.deployed_raft import DeployedRaftProof
 from spec.durable_raft import DurableRaft, Round
-from spec.language import History, Map, Seq, Set, action
+from spec.language import History, Map, Quorum, Seq, Set, action
 from spec.raft import Node
 from spec.replicated_log import Entry, Index, Term, Value
 
@@ -90,3 +90,13 @@ class DurableHistory(DeployedRaftProof, DurableRaft):
     def follows_leaders(self, log: Seq[Index, Entry]) -> bool:
         """Whether the author of each entry had the same log up to that entry."""
         return all(self.agrees(log, self.leader_log[log[i].term], i) for i in log.indices())
+
+    # --- Released definitions, which only the lemmas of users read
+
+    def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
+        """Whether each member of q has acknowledged an entry, or has no later term on its disk."""
+        return all(i <= self.acked[v, t] or self.disk_term[v] <= t for v in q)
+
+    def may_win(self, n: Node) -> bool:
+        """Whether node n may become leader."""
+        return self.wins(n) and self.disk_term[n] == self.current_term[n]

@@ -77,7 +77,7 @@ NEEDED_BY = {
     "read at the commit index or later": ("begin_read", "stale_reads_are_refused"),
     "read at an entry of the term": ("begin_read", "stale_reads_are_refused"),
     "confirm no earlier term": ("answer_probe", "departed_nodes_confirm_nothing"),
-    "a read needs echoes of a later round": ("confirm_read", "stale_reads_are_refused"),
+    "a read needs echoes of a later round": ("confirm_read", "departed_nodes_confirm_nothing"),
     "a read needs a majority": ("answer_read", "no_stale_read"),
 }
 
