@@ -140,6 +140,20 @@ class DeployedCommits(DeployedConfigurations):
         )
 
     @lemma("winners")
+    def logs_meet_counts_at_their_end(self) -> bool:
+        """A node's configuration meets that of a count which begins where its shared log ends."""
+        return all(
+            self.meet(self.latest_configuration(n), self.counted_in(x))
+            for n in Node
+            for w in Term
+            if self.last_term(n) == w
+            for x in self.counts
+            if x.after == min(self.shared[w], self.log[n].last) and x.after <= self.committed.last
+            for t in Term
+            if self.term_in(self.committed, x.after) == t
+        )
+
+    @lemma("winners")
     def winner_is_not_at_a_count(self) -> bool:
         """What a winner shares does not end where an earlier leader committed more."""
         return all(

@@ -226,6 +226,20 @@ class DeployedLogs(DeployedHistory):
         )
 
     @lemma("intact entries")
+    def leaders_commit_choosable(self) -> bool:
+        """A leader with an intact entry commits nothing that conflicts with the log up to it."""
+        return all(
+            self.leader_log[t][k] == self.committed[k]
+            for t in Term
+            for i in self.leader_log[t].indices()
+            if self.leader_log[t][i].term == t
+            for u in Term
+            if self.started(u) and self.intact(t, i, u)
+            for k in self.committed.indices()
+            if k <= i and k <= self.commit_point[u].index
+        )
+
+    @lemma("intact entries")
     def committed_matches_choosable(self) -> bool:
         """No committed entry conflicts with the log up to an intact entry."""
         return all(

@@ -9,7 +9,7 @@ from model_check.explore.check import check
 from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
 from spec.deployed_raft import DeployedRaft
 from spec.durable_raft import DurableRaft, Round
-from spec.language import Scope, ScopeError
+from spec.language import Scope, ScopeError, Set
 from spec.language.errors import ForbiddenByRule
 from spec.replicated_log import Value
 from tests.spec.durable_play import ONE, PREVENTED, TWO, A, B, C, Play, term_is_led_twice
@@ -108,6 +108,48 @@ def test_a_crash_brings_back_the_configuration_of_the_disk():
         play.take("advance_commit", A, ONE)
     play.take("restart", C)
     play.elect(C, B, 2)  # the joint configuration would need A
+    assert play.violated == set()
+
+
+def test_a_joint_change_completes_and_the_new_voter_goes_on_alone():
+    play = Play(DurableRaft, members=True)
+    play.take("bootstrap", Set({A}))
+    play.take("timeout", A)
+    play.write(A)
+    play.take("become_leader", A)
+    for joint in (True, False):
+        play.change(A, C, joint=joint)
+        with pytest.raises(ForbiddenByRule):
+            play.commit_alone(A)
+        play.send(A, C)
+        play.write(C)
+        play.commit(A, C)
+    assert play.state.committed.last == 2
+    assert "a_change_of_members_is_committed" in play.reached
+    play.take("restart", C)
+    play.take("timeout", C)
+    play.write(C)
+    play.take("become_leader", C)
+    assert play.violated == set()
+
+
+@pytest.mark.parametrize("candidate", [A, C], ids=["removed", "learner"])
+def test_a_node_without_a_vote_may_stand_but_does_not_count_itself(candidate):
+    """`spec/candidates.py` shows that progress needs such candidates."""
+    play = Play(DurableRaft, members=True)
+    play.take("bootstrap", Set({A, B}))
+    play.replicate(A, B, 1, A, B)
+    play.commit(A, B)
+    play.send(A, C)
+    play.change(A, B)
+    play.take("choose_next_index", A, C, TWO)
+    play.send(A, C)
+    play.take("abdicate", A)
+    play.take("timeout", candidate)
+    play.write(candidate)
+    with pytest.raises(ForbiddenByRule):
+        play.take("become_leader", candidate)
+    play.elect(candidate, B, 3)
     assert play.violated == set()
 
 
