@@ -104,4 +104,5 @@ def test_the_proof_fails_without_a_rule():
 def test_the_whole_proof():
     found = prove(LOAD, jobs=1)
     assert (found.verdict, found.to_json()["switches"]) == ("proved", ["members", "reads"])
+    assert [caveat for caveat in found.caveats if not caveat.routine] == []
     assert {fact.name for fact in FACTS} < {outcome.obligation.lemma for outcome in found.outcomes}
