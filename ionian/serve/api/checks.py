@@ -56,8 +56,9 @@ def check_key(key: bytes) -> None:
 def check_range(request: pb.RangeRequest) -> None:
     """Refuse a bad Range."""
     check_key(request.key)
-    check_enum(pb.SortOrder, request.sort_order)
-    check_enum(pb.SortTarget, request.sort_target)
+    if request.sort_order or request.sort_target:
+        check_enum(pb.SortOrder, request.sort_order)
+        check_enum(pb.SortTarget, request.sort_target)
 
 
 def check_put(request: pb.PutRequest) -> None:

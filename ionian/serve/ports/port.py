@@ -16,6 +16,7 @@ from ionian.serve.ports.http.http1 import Http1
 from ionian.serve.ports.http.http2 import Http2
 from ionian.serve.ports.http.site import Site
 from ionian.serve.ports.listening import ClientTLS
+from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services.member import Limits
 from ionian.serve.services.racing import Turn
 from ionian.serve.services.urls import Url
@@ -39,7 +40,8 @@ async def serving(
     application: ASGIApp, listening: socket.socket, tls: ClientTLS | None, limits: Limits
 ) -> AsyncIterator[None]:
     """Serve HTTP/1 and HTTP/2. At the end, calls get an election timeout to finish."""
-    port = _Port(Site(application, limits, "https" if tls else "http"), tls)
+    shortcut = application.shortcut if isinstance(application, Rpc) else None
+    port = _Port(Site(application, limits, "https" if tls else "http", shortcut), tls)
     running = [asyncio.create_task(port.accept(listening)), asyncio.create_task(port.check())]
     try:
         yield

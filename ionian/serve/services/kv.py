@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable
+
 from ionian.serve.api import checks
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
@@ -16,11 +18,11 @@ class KV:
     def __init__(self, member: Member) -> None:
         self._member = member
 
-    async def range(self, request: pb.RangeRequest) -> bytes:
+    def range(self, request: pb.RangeRequest) -> Awaitable[bytes]:
         """Range."""
         checks.check_range(request)
         read = self._member.replica.read
-        return await read(lambda store: store.range(request), stale=request.serializable)
+        return read(lambda store: store.range(request), stale=request.serializable)
 
     async def put(self, request: pb.PutRequest) -> bytes:
         """Put."""

@@ -87,7 +87,7 @@ class Store:
         except DecodeError as error:  # to go on without it would part this member from the others
             raise SystemExit(f"the log has a command of a later release ({error})") from None
         if type(command) is commands.Put:  # most commands are, and none is long
-            return self._result(command)
+            return self._put(pb.PutRequest.FromString(command.request))
         return paced(self._effort(command), partial(self._result, command))
 
     def _effort(self, command: Command) -> int:
@@ -111,8 +111,6 @@ class Store:
 
     def _execute(self, command: Command) -> bytes:
         match command:
-            case commands.Put():
-                return self._put(pb.PutRequest.FromString(command.request))
             case commands.DeleteRange():
                 return self._delete_range(pb.DeleteRangeRequest.FromString(command.request))
             case commands.Txn():
@@ -148,10 +146,14 @@ class Store:
         """The part of a response's header that all members share."""
         return pb.ResponseHeader(revision=self.keyspace.revision)
 
-    def _put(self, request: pb.PutRequest) -> bytes:
-        self._check_space()
+    def _put(self, request: pb.PutRequest) -> Result:
+        if self.alarms:
+            return Error.NO_SPACE.name
         response = pb.PutResponse()
-        Transaction(self.keyspace, self.leases).put(request, response)
+        try:
+            Transaction(self.keyspace, self.leases).put(request, response)
+        except EtcdError as refused:
+            return refused.error.name
         return response.SerializeToString()
 
     def _delete_range(self, request: pb.DeleteRangeRequest) -> bytes:

@@ -143,15 +143,15 @@ class Transaction:
         kv.mod_revision = revision
         kv.version += 1
         kv.value = request.value
-        kv.lease = request.lease
+        lease = kv.lease = request.lease
         if request.ignore_value or request.ignore_lease:
             # The key was there at the start, but this transaction may have deleted it since.
             record = record or self._keyspace.record_at(revision - 1, key)
             kept = pb.KeyValue.FromString(record)
             kv.value = kept.value if request.ignore_value else kv.value
-            kv.lease = kept.lease if request.ignore_lease else kv.lease
-        if kv.lease:
-            self._leases.by_id[kv.lease].keys.add(key)
+            lease = kv.lease = kept.lease if request.ignore_lease else lease
+        if lease:
+            self._leases.by_id[lease].keys.add(key)
         self._keyspace.write(revision, key, kv.SerializeToString())
         response.header.revision = revision
 

@@ -6,8 +6,8 @@ from http.client import HTTPResponse
 import pytest
 from h2 import events
 
-from benchmarks.serve.clusters import ETCD, PATIENCE, Cluster, until
-from tests.ionian.serve.clients import Client, needs_etcd, pb
+from benchmarks.serve.clusters import ETCD, IONIAN, PATIENCE, Cluster, until
+from tests.ionian.serve.clients import Client, needs_etcd, pb, refusal
 from tests.ionian.serve.raw import PUT, WATCH, WATCHERS, Call, connect, framed, watch_by_json
 
 pytestmark = [needs_etcd, pytest.mark.slow]
@@ -103,6 +103,22 @@ def test_health(both):
     assert agreed(both, answers) == (b"\x08\1", b"\x08\1", b"\x08\3")
     (unknown,) = agreed(both, header_blocks, "", {":path": f"{HEALTH}/Check"}, b"\n\1a")
     assert unknown["grpc-status"] == "5"
+
+
+def test_a_member_without_a_majority_keeps_serving(tmp_path_factory):
+    def health(program):
+        with Cluster(
+            program, tmp_path_factory.mktemp("two"), 2, "--election-timeout=500"
+        ) as cluster:
+            node, other = cluster.nodes
+            other.kill()
+            until(lambda: not node.metric("etcd_server_has_leader"))
+            with Client(node.client) as client:
+                check = client.channel.unary_unary(f"{HEALTH}/Check")
+                needing_leader = refusal(lambda: check(b"", metadata=[("hasleader", "true")]))
+                return check(b"", timeout=PATIENCE), needing_leader
+
+    assert agreed((IONIAN, ETCD), health) == (b"\x08\1", ("UNAVAILABLE", "etcdserver: no leader"))
 
 
 def test_a_watch_outlives_cancelled_ones(both):

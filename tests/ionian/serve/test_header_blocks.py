@@ -84,6 +84,17 @@ def test_blocks_mean_what_they_mean_to_hpack(rounds):
     assert rounds / 10 < refused < rounds
 
 
+def test_a_repeated_block_means_what_the_table_says_now():
+    newest, first, second, emptying = b"\xbe", b"\x40\1a\1x", b"\x40\1a\1y", b"\x20\x82"
+    decoder, blocks = hpack.Decoder(), HeaderBlocks()
+    sent = [first, newest, newest, second, newest, first, newest, emptying]
+    for stream, block in enumerate(sent, 1):
+        blocks.filter(framed(stream, [block]))
+        assert blocks.requests == {stream: decoder.decode(block, raw=True)}
+    with pytest.raises(Malformed):
+        blocks.filter(framed(99, [newest]))
+
+
 @pytest.mark.parametrize("excess", [0, 1])
 def test_the_limit_counts_decoded_bytes(excess):
     headers = [(b"a", bytes(HEADER_BYTES // 32 - 33))] * 32

@@ -21,6 +21,7 @@ from ionian.serve.ports.http.site import HEADER_BYTES, Header
 
 BLOCK_BYTES = 4 * HEADER_BYTES
 """A longer block is not decoded. That ends the connection, since later blocks depend on it."""
+_KNOWN_BLOCKS, _KNOWN_BYTES = 16, 128
 _FRAME_BYTES = 16_384
 _FRAME = struct.Struct(">BHBBI")
 """The high and low parts of the length, the type, the flags, and the stream."""
@@ -42,6 +43,8 @@ class HeaderBlocks:
         self.requests: dict[int, list[Header] | None] = {}
         """By stream: the headers that the last bytes have completed. None if they are too large."""
         self._table = HeaderTable()
+        self._known: dict[bytes, list[Header] | None] = {}
+        """Short blocks since the table has last changed. Clients repeat a few."""
         self._rest = b""
         self._last_stream = 0
         self._block: bytearray | None = None
@@ -76,6 +79,8 @@ class HeaderBlocks:
 
     def _gather(self, kind: int, flags: int, stream: int, payload: bytes) -> bytes:
         if self._block is None:
+            if flags == _END_HEADERS:
+                return self._replace(payload, flags, stream)
             if flags & (_PADDED | _PRIORITY):
                 payload = _unwrapped(flags, payload)
             self._block = bytearray()
@@ -88,16 +93,27 @@ class HeaderBlocks:
             raise Malformed("a header block is too large")
         if not flags & _END_HEADERS:
             return b""
-        try:
-            headers = _decode(bytes(self._block), self._table)
-        except HPACKError as error:
-            raise Malformed("a header block cannot be decoded") from error
-        self._block = None
+        block, self._block = bytes(self._block), None
+        return self._replace(block, self._block_flags, stream)
+
+    def _replace(self, block: bytes, flags: int, stream: int) -> bytes:
+        headers = self._known.get(block) or self._learn(block)
         if stream <= self._last_stream:  # trailers, which nobody reads
-            return _FRAME.pack(0, 0, _HEADERS, self._block_flags, stream)
+            return _FRAME.pack(0, 0, _HEADERS, flags, stream)
         self._last_stream = stream
         self.requests[stream] = headers
-        return _FRAME.pack(0, len(_STAND_IN), _HEADERS, self._block_flags, stream) + _STAND_IN
+        return _FRAME.pack(0, len(_STAND_IN), _HEADERS, flags, stream) + _STAND_IN
+
+    def _learn(self, block: bytes) -> list[Header] | None:
+        try:
+            headers, has_changed_table = _decode(block, self._table)
+        except HPACKError as error:
+            raise Malformed("a header block cannot be decoded") from error
+        if has_changed_table or len(self._known) == _KNOWN_BLOCKS:
+            self._known.clear()
+        elif len(block) <= _KNOWN_BYTES:
+            self._known[block] = headers
+        return headers
 
 
 def _unwrapped(flags: int, payload: bytes) -> bytes:
@@ -108,8 +124,12 @@ def _unwrapped(flags: int, payload: bytes) -> bytes:
     return payload[start : len(payload) - padding]
 
 
-def _decode(block: bytes, table: HeaderTable) -> list[Header] | None:
-    """As `hpack.Decoder`, which takes too long for each call, and gives up at large headers."""
+def _decode(block: bytes, table: HeaderTable) -> tuple[list[Header] | None, bool]:
+    """The headers, and whether they have changed the table.
+
+    `hpack.Decoder` takes too long for each call, and gives up at large headers.
+    """
+    has_changed = False
     headers: list[Header] = []
     position = size = 0
     while position < len(block):
@@ -121,6 +141,7 @@ def _decode(block: bytes, table: HeaderTable) -> list[Header] | None:
             table.maxsize, position = _integer(block, position, 5)
             if headers or table.maxsize > HeaderTable.DEFAULT_SIZE:
                 raise HPACKError
+            has_changed = True
             continue
         else:
             is_kept = first & 0x40
@@ -133,9 +154,10 @@ def _decode(block: bytes, table: HeaderTable) -> list[Header] | None:
             header = (name, value)
             if is_kept:
                 table.add(name, value)
+                has_changed = True
         headers.append(header)
         size += len(header[0]) + len(header[1]) + 32
-    return headers if size <= HEADER_BYTES else None
+    return headers if size <= HEADER_BYTES else None, has_changed
 
 
 def _integer(block: bytes, position: int, bits: int) -> tuple[int, int]:

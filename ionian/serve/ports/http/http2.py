@@ -90,7 +90,8 @@ class Http2:
                 opened = streams[event.stream_id] = Stream(self, event.stream_id)
                 if event.end_stream:
                     opened.take(b"", is_last=True)
-                self._loop.create_task(opened.run(self._blocks.requests.pop(event.stream_id)))
+                headers = self._blocks.requests.pop(event.stream_id)
+                self._loop.create_task(opened.run(headers, self._loop))
             elif type(event) is ngh2.DataReceived:
                 streams[event.stream_id].take(event.data, is_last=event.end_stream)
             elif type(event) is ngh2.StreamClosed:

@@ -4,16 +4,22 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from typing import TypeAlias
 from urllib.parse import unquote
 
-from starlette.types import ASGIApp, Scope
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from ionian.serve.services.member import Limits
 
 Header: TypeAlias = tuple[bytes, bytes]
+Shortcut: TypeAlias = Callable[
+    [dict[bytes, bytes], bytearray, Receive, Send], Awaitable[None] | None
+]
+"""May answer a request of HTTP/2 that has arrived whole, from its headers and its body."""
+WHOLE_RESPONSE = "ionian.response"
+"""A message beyond ASGI: the `headers` with their status, the `body` and the `trailers` at once."""
 
 HEADER_BYTES = 64 << 10
 ENDLESS_PATHS = ("/Watch", "/LeaseKeepAlive", "/watch")
@@ -28,6 +34,7 @@ class Site:
     application: ASGIApp
     limits: Limits
     scheme: str
+    shortcut: Shortcut | None = None
     tasks: set[asyncio.Task[None]] = field(default_factory=set)
     """They may outlive their connections."""
 

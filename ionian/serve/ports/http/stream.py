@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable
 from contextlib import suppress
 from typing import Protocol
 
@@ -10,7 +11,7 @@ import ngh2
 from starlette.responses import Response
 from starlette.types import Message
 
-from ionian.serve.ports.http.site import ENDLESS_PATHS, Header, Site
+from ionian.serve.ports.http.site import ENDLESS_PATHS, WHOLE_RESPONSE, Header, Site
 from ionian.serve.services.member import logger
 
 _QUEUED_BYTES = 64 << 10
@@ -58,29 +59,28 @@ class Stream:
         self._checked_bytes = -1
         self._stuck_since = 0.0
 
-    async def run(self, headers: list[Header] | None) -> None:
+    async def run(self, headers: list[Header] | None, loop: asyncio.AbstractEventLoop) -> None:
         """Answer the request. None stands for headers that are too large."""
         if self._is_closed:
             return
         site = self._owner.site
-        application = site.application
         fields = dict(headers or ())
-        if b":method" not in fields or b":path" not in fields:
-            application = Response(status_code=431 if headers is None else 400)
-        scope = site.scope(
-            "2", fields.get(b":method", b""), fields.get(b":path", b""), headers or ()
-        )
-        self.is_endless = scope["path"].endswith(ENDLESS_PATHS)
-        self._wants_body = scope["method"] != "HEAD"
-        self._task = asyncio.current_task()
+        self._task = asyncio.current_task(loop)
         assert self._task is not None
         site.tasks.add(self._task)
         try:
-            await application(scope, self._receive, self._send)
+            answering = None
+            if self._has_request and self._unread and site.shortcut:
+                answering = site.shortcut(fields, self._unread, self._receive, self._send)
+            if answering is None:
+                answering = self._call_application(headers, fields)
+            else:
+                self._consume()
+            await answering
         except ConnectionError:
             pass
         except Exception:
-            logger.exception("a request for %r has failed", scope["path"])
+            logger.exception("a request for %r has failed", fields.get(b":path"))
             self._reset(ngh2.ErrorCode.INTERNAL_ERROR)
         finally:
             site.tasks.remove(self._task)
@@ -88,6 +88,19 @@ class Stream:
             self.is_endless = False
             self.close()
             self._owner.finish_call()
+
+    def _call_application(
+        self, headers: list[Header] | None, fields: dict[bytes, bytes]
+    ) -> Awaitable[None]:
+        site = self._owner.site
+        application = site.application
+        if b":method" not in fields or b":path" not in fields:
+            application = Response(status_code=431 if headers is None else 400)
+        method, target = fields.get(b":method", b""), fields.get(b":path", b"")
+        scope = site.scope("2", method, target, list(headers or ()))
+        self.is_endless = scope["path"].endswith(ENDLESS_PATHS)
+        self._wants_body = method != b"HEAD"
+        return application(scope, self._receive, self._send)
 
     # --- From the client
 
@@ -132,11 +145,16 @@ class Stream:
         if self._is_closed:
             raise ConnectionResetError
         try:
-            if message["type"] == "http.response.start":
+            if message["type"] == WHOLE_RESPONSE:
+                self._given_bytes += len(message["body"])
+                self._h2.send_response(self._number, message["headers"])
+                self._h2.send_data(self._number, message["body"])
+                self._h2.send_trailers(self._number, message["trailers"])
+            elif message["type"] == "http.response.start":
                 self._start = message
                 self._has_trailers = message.get("trailers", False)
                 return
-            if message["type"] == "http.response.trailers":
+            elif message["type"] == "http.response.trailers":
                 self._h2.send_trailers(self._number, message["headers"])
             else:
                 self._send_body(message)
