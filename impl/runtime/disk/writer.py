@@ -20,7 +20,7 @@ class Writer:
         self._done = done
         self._fail = fail
         self._now = system().monotonic
-        self._worker = system().worker("ionian-log")
+        self._worker = system().worker("ionian-log", is_steady=True)
         self._began_at: float | None = None
         self.synced_at = self._now()
         """The start of a node syncs its log, too."""

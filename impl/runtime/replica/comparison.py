@@ -66,6 +66,8 @@ class Comparison:
         """Whether the verdict of an earlier life has ended. `acquit` is called then."""
         self.problem = ""
         """A dispute that has lasted for an election timeout, in words."""
+        self.is_busy = True
+        """Whether `proceed` may have work. A stream of commands gives it none."""
         self._node = node
         self._life = life
         self._sessions = sessions
@@ -91,6 +93,7 @@ class Comparison:
         if index <= self.tally.trusted:
             return True
         self._wanted = max(self._wanted, index)
+        self.is_busy = True
         return False
 
     def doubted_index(self) -> int:
@@ -133,7 +136,7 @@ class Comparison:
             if has_digests:  # an earlier release closes the connection at a frame it does not know
                 self._partners[peer] = _Partner(knows_appeals=peer in roster.readers)
             self.tally.meet(peer, has_digests)
-            self._counted = None
+            self._count_soon()
 
     def connected(self, peer: int) -> None:
         """There is a new connection to a peer. All that was sent before may be lost."""
@@ -146,14 +149,14 @@ class Comparison:
         if report.life == self._lives[peer] and peer in self._partners:
             self._partners[peer].wants = report.wanted
             self.tally.hear(peer, report)
-            self._counted = None
+            self._count_soon()
 
     def restored(self) -> None:
         """The object has the state of a snapshot."""
         self.tally.begin(self._sessions.digests)
         self.audit.turn_to(None)
         self._sessions.differs_again = False
-        self._counted = None
+        self._count_soon()
         self._report_anew()
 
     def proceed(self) -> None:
@@ -168,10 +171,17 @@ class Comparison:
             is_owed = partner.told < partner.wants and partner.told < applied
             if is_owed or (must_ask and peer in self._node.voters.nodes):
                 self._report(peer)
+        is_awaited = any(partner.told < partner.wants for partner in self._partners.values())
+        self.is_busy = is_awaited or self._counted is None or self._wanted > self.tally.trusted
+
+    def _count_soon(self) -> None:
+        self._counted = None
+        self.is_busy = True
 
     def tick(self) -> None:
         """One tick of the node's clock has passed."""
         self._ticks += 1
+        self.is_busy = True
         if self._ticks % HEARTBEAT_TICKS == 0:
             self._beat()
         self.audit.tick()
@@ -256,7 +266,7 @@ class Comparison:
         self.tally.rejoin(mark)
         self.audit.turn_to(None)
         self._sessions.differs_again = False
-        self._counted = None
+        self._count_soon()
         self._repeat_reads()
         self._demand_snapshot(self.tally.start)  # else each start would need an audit
         self._report_anew()

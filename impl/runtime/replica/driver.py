@@ -466,7 +466,8 @@ class Driver:
     def _compare(self) -> None:
         tally = self.comparison.tally
         trusted = tally.trusted
-        self.comparison.proceed()
+        if self.comparison.is_busy:
+            self.comparison.proceed()
         if self.commands.held:
             self.commands.release()
         if self.reads.held:

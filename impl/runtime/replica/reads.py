@@ -85,6 +85,7 @@ class Reads:
         self._comparison = comparison
         self._life = roster.life
         self._has_lease = roster.lease is not None
+        self._loop = asyncio.get_running_loop()
         self._now = system().monotonic
         self._max_pending = max_pending
         self._patience = patience
@@ -104,9 +105,9 @@ class Reads:
         self, query: Callable[[Any], object], timeout: float, kind: Kind
     ) -> asyncio.Future[Any]:
         """Accept a read. Returns its future result."""
-        if len(self) >= self._max_pending:
+        if len(self._pending) >= self._max_pending:
             raise Overloaded(f"{len(self)} reads wait at this node; start fewer at once")
-        result = asyncio.get_running_loop().create_future()
+        result = self._loop.create_future()
         read = _Read(query, result, self._now() + timeout, kind)
         self._pending[read] = None
         if kind is Kind.LINEARIZABLE or kind is Kind.WAITING:
@@ -140,8 +141,7 @@ class Reads:
     def confirm(self, context: bytes) -> None:
         """The applier has all that a round must see. That is enough for earlier rounds, too."""
         for number in self._rounds_up_to(context):
-            for read in self._rounds.pop(number):
-                self._applier.then(partial(self._run, read))
+            self._applier.then(partial(self._run_all, self._rounds.pop(number)))
 
     def locate(self, context: bytes, index: int) -> None:
         """The leader has named the index of a round. It may not be applied yet."""
@@ -184,6 +184,11 @@ class Reads:
         read.value, read.error, read.index = sighting.value, None, sighting.index
         return True
 
+    def _run_all(self, reads: list[_Read]) -> Steps:
+        for read in reads:
+            yield from self._run(read)
+            yield None
+
     def _run(self, read: _Read) -> Steps:
         read.is_confirmed = True
         self.watching.pop(read, None)
@@ -193,7 +198,7 @@ class Reads:
         read.index = self._applier.applied_index
         if self._has_lease:  # waiting for the peers would cost the round trip that it saves
             read.index = self._comparison.doubted_index()
-        is_answered = self._has_seen(read) or self._ask_object(read)
+        is_answered = (read.sighting is not None and self._has_seen(read)) or self._ask_object(read)
         if type(read.value) is LongWork:
             yield read.value
             _record(read, read.value.result)

@@ -12,7 +12,10 @@ import sys
 
 _AT_EMPTY_PATH = 0x1000
 _STATX_NLINK = 4
-_statx = getattr(ctypes.CDLL(None), "statx", None) if sys.platform == "linux" else None
+_AT_STATX_DONT_SYNC = 0x4000
+_FLAGS = _AT_EMPTY_PATH | _AT_STATX_DONT_SYNC
+_statx = getattr(ctypes.PyDLL(None), "statx", None) if sys.platform == "linux" else None
+"""It answers from memory, so it keeps Python's lock. To get that back would take longer."""
 
 
 class _Answer(ctypes.Structure):
@@ -31,7 +34,7 @@ def is_deleted(descriptor: int) -> bool:
     """Raises OSError."""
     if _statx is not None:
         answer = _Answer()
-        status = _statx(descriptor, b"", _AT_EMPTY_PATH, _STATX_NLINK, ctypes.byref(answer))
+        status = _statx(descriptor, b"", _FLAGS, _STATX_NLINK, ctypes.byref(answer))
         if status == 0 and answer.mask & _STATX_NLINK:
             return not answer.links
     return os.fstat(descriptor).st_nlink == 0

@@ -9,7 +9,7 @@ from random import Random, SystemRandom
 
 from impl.runtime.system.files import Files
 from impl.runtime.system.sockets import Sockets
-from impl.runtime.system.threads import ThreadWorker, Worker
+from impl.runtime.system.threads import SteadyWorker, ThreadWorker, Worker
 
 
 class System:
@@ -36,9 +36,9 @@ class System:
         """Some random bytes as hexadecimal digits."""
         return self.random.randbytes(size).hex()
 
-    def worker(self, name: str) -> Worker:
-        """A new thread for blocking work."""
-        return ThreadWorker(name)
+    def worker(self, name: str, *, is_steady: bool = False) -> Worker:
+        """A new thread for blocking work. A steady one is quicker, but takes two descriptors."""
+        return SteadyWorker(name) if is_steady else ThreadWorker(name)
 
 
 PRESENT = ContextVar("ionian.system", default=System())  # noqa: B039  # it has no state

@@ -9,9 +9,11 @@ from __future__ import annotations
 import asyncio
 import errno
 import os
+from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import copy_context
+from functools import partial
 from queue import SimpleQueue
 from threading import Lock, Thread, current_thread
 from typing import Protocol, TypeAlias, TypeVar
@@ -102,8 +104,58 @@ class ThreadWorker:
                 job.work()
             except BaseException as error:
                 outcome = error
-            with suppress(RuntimeError):  # the program has closed its loop
-                self._loop.call_soon_threadsafe(job.done, outcome)
+            self._report(job.done, outcome)
+
+    def _report(self, done: Done, outcome: BaseException | None) -> None:
+        with suppress(RuntimeError):  # the program has closed its loop
+            self._loop.call_soon_threadsafe(done, outcome)
+
+
+class SteadyWorker(ThreadWorker):
+    """One for many short jobs. It wakes the event loop by a pipe, with one byte for each job.
+
+    asyncio's own way costs a third system call, and an exception.
+    """
+
+    def __init__(self, name: str) -> None:
+        self._finished: deque[Callable[[], None]] = deque()
+        self._unreported = 0
+        self._has_ended = False
+        self._reading, self._writing = os.pipe()
+        try:
+            super().__init__(name)
+        except OSError:
+            self._close()
+            raise
+        self._loop.add_reader(self._reading, self._take_report)
+
+    def do(self, work: Callable[[], object], done: Done) -> None:
+        """Begin the work."""
+        self._unreported += 1
+        self._jobs.put(_Job(work, done))
+
+    def end(self) -> None:
+        """Release the thread and the pipe."""
+        super().end()
+        self._has_ended = True
+        if not self._unreported:
+            self._close()
+
+    def _report(self, done: Done, outcome: BaseException | None) -> None:
+        self._finished.append(partial(done, outcome))
+        os.write(self._writing, b"!")
+
+    def _take_report(self) -> None:
+        os.read(self._reading, 1)
+        self._unreported -= 1
+        if self._has_ended and not self._unreported:
+            self._close()
+        self._finished.popleft()()
+
+    def _close(self) -> None:
+        self._loop.remove_reader(self._reading)
+        os.close(self._reading)
+        os.close(self._writing)
 
 
 def last_work(worker: Worker, work: Callable[[], T]) -> asyncio.Future[T]:

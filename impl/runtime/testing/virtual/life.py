@@ -83,7 +83,7 @@ class Life(System):
         """The time of day."""
         return int(self.world.loop.now * 1e6)
 
-    def worker(self, name: str) -> Worker:
+    def worker(self, name: str, *, is_steady: bool = False) -> Worker:
         """It does each piece of work at one instant, after a random time."""
         return _Worker(self)
 
