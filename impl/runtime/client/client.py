@@ -23,6 +23,7 @@ from impl.runtime.errors import (
     Stopped,
     Unreadable,
 )
+from impl.runtime.farewells import Farewells
 from impl.runtime.machine import clients, entries
 from impl.runtime.machine.values import Codec
 from impl.runtime.network.certificates import TLS
@@ -101,6 +102,7 @@ class Client:
         self._connecting: asyncio.Task[None] | None = None
         self._process = 0
         self._is_closed = False
+        self._farewells = Farewells()
         self._calls: dict[_Call, None] = {}
         self._session: _Session | None = None
         self._registering = asyncio.Lock()
@@ -120,6 +122,12 @@ class Client:
 
     async def close(self) -> None:
         """End the calls that wait, and the connection."""
+        try:
+            await self._farewells.say()
+        finally:
+            await self._disconnect()
+
+    async def _disconnect(self) -> None:
         self._is_closed = True
         for call in self._calls:
             if call.limit is not None and not call.limit.expired():

@@ -121,6 +121,8 @@ def _resolved(annotation: object, names: dict[str, object]) -> object:
 def _is_same(value: object, default: object) -> bool:
     if type(value) in _EXACT or (type(value) in _CONTAINERS and not default):
         return value == default
+    if type(value) is float:  # also for a NaN, and -0.0 is not 0.0
+        return repr(value) == repr(default)
     try:
         return value == default and repr(value) == repr(default)  # 2.50 is not 2.5
     except ArithmeticError:  # a signalling NaN

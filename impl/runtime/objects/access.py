@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Coroutine
+from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 from weakref import WeakKeyDictionary
 
@@ -15,10 +16,21 @@ from impl.runtime.replica.replica import Replica
 
 T = TypeVar("T")
 
+
+@dataclass
+class Owner:
+    """That of a lock which was taken in single steps."""
+
+    name: bytes
+    token: int
+    seconds: float
+    renewed_at: float
+
+
 Home: TypeAlias = Replica[Objects] | Client
 _BLOCKING = "for a blocking one, make and use the object within its method `run`"
 _MOST_OWNERS = 4096
-_owners = WeakKeyDictionary[Home, dict[tuple[str, int], bytes]]()
+_owners = WeakKeyDictionary[Home, dict[tuple[str, int], Owner]]()
 """Those of the latest locks that each home has taken, by name and token."""
 _background: set[asyncio.Task[Any]] = set()
 """The event loop keeps only weak references to its tasks."""
@@ -34,6 +46,7 @@ class Access:
             raise TypeError("an object needs a replica of Objects: write Replica(Objects(), ...)")
         if type(name) is not str:
             raise TypeError(f"the name of an object must be a str; got {name!r}")
+        self.farewells = home._farewells
         self._home = home
 
     async def do(self, *command: object, timeout: float | None = None) -> Any:
@@ -65,13 +78,13 @@ class Access:
         task.add_done_callback(_background.discard)
         return task
 
-    def note_owner(self, name: str, token: int, owner: bytes) -> None:
+    def note_owner(self, name: str, owner: Owner) -> None:
         """Remember a lock's owner for all handles at this home."""
         owners = _owners.setdefault(self._home, {})
-        owners[name, token] = owner
+        owners[name, owner.token] = owner
         if len(owners) > _MOST_OWNERS:
             del owners[next(iter(owners))]
 
-    def owner_of(self, name: str, token: int) -> bytes | None:
+    def owner_of(self, name: str, token: int) -> Owner | None:
         """None if the token comes from elsewhere."""
         return _owners.get(self._home, {}).get((name, token))

@@ -15,7 +15,7 @@ from typing import Any
 from impl.runtime.checks import check_seconds
 from impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
 from impl.runtime.objects.access import Access
-from impl.runtime.objects.guard import Guard
+from impl.runtime.objects.guard import OWN_SHARE, Guard
 from impl.runtime.objects.lines import NOBODY, Turn
 from impl.runtime.objects.store import LOCK, Chance, Ending
 from impl.runtime.system.present import system
@@ -49,12 +49,16 @@ class Claim:
         self._place = (kind, name)
         self._seconds = check_period(seconds)
         self._deadline = math.inf
-        self._sent_at = 0.0
+        self.sent_at = 0.0
         """When its last command left. No member's clock began earlier."""
         self._number = 0
         """Its number in line, once it has waited."""
         self._is_sent = False
         self._taking_unowned: asyncio.Task[Any] | None = None
+        self._is_taking = True
+        self._holder: asyncio.Task[Any] | None = None
+        """The task, while it is in the block."""
+        self._ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
 
     # --- Taking
 
@@ -67,12 +71,25 @@ class Claim:
             while not await self._try():
                 if self._left() <= 0:
                     raise self._timed_out()
+            self._check_open()
         except (Exception, asyncio.CancelledError) as error:
             if self._is_sent:
                 await self._end("unused", min(_GRACE, self._left() + _GRACE))
             if isinstance(error, OutcomeUnknown):
                 raise NotApplied(f"the claim got no answer, and is withdrawn ({error})") from error
             raise
+        self._is_taking = False
+        self._access.farewells.due.pop(self._farewell, None)
+
+    def _check_open(self) -> None:
+        if self._access.farewells.have_begun:
+            raise Stopped("the replica or the client is closed")
+
+    def _prepare_sending(self) -> None:
+        self._check_open()
+        self._access.farewells.due[self._farewell] = None
+        self._is_sent = True
+        self.sent_at = system().uptime()
 
     def _left(self) -> float:
         return self._deadline - system().monotonic()
@@ -124,8 +141,7 @@ class Claim:
         if turn is None and (self._number or self._left() <= 0):
             return 0
         command = ("take", *self._place, self.owner, self._seconds, self._number, *(turn or ()))
-        self._is_sent = True
-        self._sent_at = system().uptime()
+        self._prepare_sending()
         answer = await self._access.do_newer(*command, timeout=self._patience())
         if isinstance(answer, int):
             return answer
@@ -140,8 +156,7 @@ class Claim:
         elif not chance.is_free:
             await self._wait_for("is_free_or_newer", chance.last_token, chance.seconds_left)
             return 0
-        self._is_sent = True
-        self._sent_at = system().uptime()
+        self._prepare_sending()
         # Only its answer names the claim, so the command must outlive a caller that gives up.
         taking = self._access.in_background(self._access.do(*command, timeout=math.inf))
         self._taking_unowned = taking
@@ -160,10 +175,14 @@ class Claim:
         if delay is None:
             return False
         # If an answer was slow, as across an election, too little of the time is left.
-        while system().uptime() - self._sent_at > self._seconds / 2:
+        while system().uptime() - self.sent_at > self._seconds / 2:
             if self._left() + _GRACE < 0:
                 raise NotApplied(f"the cluster is too slow for a claim of {self._seconds:g} s")
+            expiry = self.sent_at + OWN_SHARE * self._seconds
             if not await self._renew(self._patience()):
+                return False
+            # Another holder may have taken over, and a restore may have undone that.
+            if system().uptime() > expiry and (await self._read_start() or 0) > 0:
                 return False
         return True
 
@@ -187,7 +206,7 @@ class Claim:
         return self.owner if self.is_owned else self.token
 
     async def _renew(self, timeout: float) -> bool:
-        self._sent_at = system().uptime()
+        self.sent_at = system().uptime()
         return bool(await self._access.do("renew", *self._place, self._name(), timeout=timeout))
 
     @asynccontextmanager
@@ -197,7 +216,9 @@ class Claim:
         Raises:
             ClaimLost: It was not renewed in time. The block was cancelled, or has run too long.
         """
-        guard = Guard(self._seconds, self._sent_at, self._lost())
+        guard = Guard(self._seconds, self.sent_at, self._lost())
+        self._holder = asyncio.current_task()
+        self._access.farewells.due[self._farewell] = None
         try:
             with guard:
                 renewing = asyncio.create_task(self._keep_renewing(guard))
@@ -220,20 +241,32 @@ class Claim:
 
     async def _keep_renewing(self, guard: Guard) -> None:
         while True:
-            await asyncio.sleep(self._sent_at + self._seconds / _RENEWALS - system().uptime())
+            await asyncio.sleep(self.sent_at + self._seconds / _RENEWALS - system().uptime())
             while (is_held := await _or_none(self._renew(self._seconds))) is None:
                 await asyncio.sleep(_PAUSE)
             if not is_held:
                 guard.lose()
                 return
-            guard.extend(self._sent_at)
+            guard.extend(self.sent_at)
 
     # --- Ending
 
     async def _end(self, ending: Ending, seconds: float) -> bool | None:
         """Whether it was still held; None if that is unknown within the seconds."""
+        self._is_taking, self._holder = False, None
         ended = self._access.in_background(self._insist_on(ending))
+        ended.add_done_callback(self._forget)
         return ended.result() if await _is_done_within(ended, seconds) else None
+
+    def _forget(self, _: object) -> None:
+        self._access.farewells.due.pop(self._farewell, None)
+        self._ended.set_result(None)
+
+    def _farewell(self) -> asyncio.Future[None] | None:
+        """A block that runs on keeps its claim, until that expires."""
+        if self._is_taking:  # this also wakes a waiter
+            self._access.in_background(self._insist_on("unused"))
+        return self._ended if self._holder is None or self._holder.cancelling() else None
 
     async def _insist_on(self, ending: Ending) -> bool | None:
         """A command that was given up is never applied after this one."""

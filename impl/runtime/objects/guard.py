@@ -14,7 +14,7 @@ from impl.runtime.system.present import system
 
 _WORK_SHARE = 0.85
 """After this share of its time, the block is cancelled once, so that it can clean up."""
-_OWN_SHARE = 0.9
+OWN_SHARE = 0.9
 """From here on, each `await` is cancelled. So the rates of two clocks may differ by a tenth."""
 _BURST = 16
 """Cancellations in consecutive turns of the event loop.
@@ -59,7 +59,7 @@ class Guard:
     @property
     def is_overdue(self) -> bool:
         """Whether the time is over. No timer says so while the block holds up the event loop."""
-        return self._left(_OWN_SHARE) < 0
+        return self._left(OWN_SHARE) < 0
 
     def extend(self, sent_at: float) -> None:
         """A renewal that left at this time has succeeded."""
@@ -81,7 +81,7 @@ class Guard:
 
     def _warn(self) -> None:
         self._cancel()
-        self._timer = self._loop.call_later(self._left(_OWN_SHARE), self.lose)
+        self._timer = self._loop.call_later(self._left(OWN_SHARE), self.lose)
 
     def _cancel(self) -> None:
         self.is_lost = True

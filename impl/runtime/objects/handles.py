@@ -14,9 +14,11 @@ from typing import Any, Generic, TypeVar, cast
 
 from impl.runtime.errors import Unreadable
 from impl.runtime.machine.values import codec_for
-from impl.runtime.objects.access import Access, Home
+from impl.runtime.objects.access import Access, Home, Owner
 from impl.runtime.objects.claiming import Claim, check_period
+from impl.runtime.objects.guard import OWN_SHARE
 from impl.runtime.objects.store import LOCK, QUEUE
+from impl.runtime.system.present import system
 
 T = TypeVar("T")
 
@@ -116,7 +118,7 @@ class Lock:
         self.name = name
         self._access = Access(home, name)
         self._seconds = check_period(seconds)
-        self._last: Claim | None = None
+        self._last: Owner | None = None
 
     @asynccontextmanager
     async def hold(self, *, timeout: float = math.inf) -> AsyncIterator[int]:
@@ -135,24 +137,41 @@ class Lock:
 
     async def renew(self, token: int) -> bool:
         """Begin its time anew. False if another holder has taken over."""
-        return bool(await self._access.do("renew", LOCK, self.name, self._claim(token)))
+        owner = self._owner(token)
+        sent_at = system().uptime()
+        if not await self._access.do("renew", LOCK, self.name, owner.name if owner else token):
+            return False
+        if owner is not None:
+            if await self._may_have_successor(owner):
+                await self.release(token)
+                return False
+            owner.renewed_at = sent_at
+        return True
+
+    async def _may_have_successor(self, owner: Owner) -> bool:
+        """After an expiry, another may have taken over, and a restore may have undone that."""
+        if system().uptime() < owner.renewed_at + OWN_SHARE * owner.seconds:
+            return False
+        _, delay = await self._access.ask("start", LOCK, self.name, owner.name) or (None, math.inf)
+        return bool(delay > 0)
 
     async def release(self, token: int) -> bool:
         """Give it up. False if another holder has taken over."""
         is_done = True
-        ending = self._access.do("end", LOCK, self.name, self._claim(token), is_done)
+        owner = self._owner(token)
+        ending = self._access.do("end", LOCK, self.name, owner.name if owner else token, is_done)
         return bool(await asyncio.shield(self._access.in_background(ending)))
 
     async def _take(self, timeout: float) -> Claim:
         claim = Claim(self._access, LOCK, self.name, self._seconds)
         await claim.take(timeout)
         if claim.is_owned:
-            self._last = claim
-            self._access.note_owner(self.name, claim.token, claim.owner)
+            self._last = Owner(claim.owner, claim.token, self._seconds, claim.sent_at)
+            self._access.note_owner(self.name, self._last)
         return claim
 
-    def _claim(self, token: int) -> bytes | int:
+    def _owner(self, token: int) -> Owner | None:
         """Its owner, if it was taken here: a cluster from a backup gives tokens out again."""
         if self._last is not None and self._last.token == token:
-            return self._last.owner
-        return self._access.owner_of(self.name, token) or token
+            return self._last
+        return self._access.owner_of(self.name, token)

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from impl.runtime.checks import check_number, check_seconds
 from impl.runtime.errors import NoDescriptor, NotApplied, OutcomeUnknown, ReplicaError, Stopped
+from impl.runtime.farewells import Farewells
 from impl.runtime.machine import claims, entries, parts, shapes, values
 from impl.runtime.machine.long_work import LongWork, state_of
 from impl.runtime.machine.sessions import StateMachine, version_of
@@ -68,6 +69,7 @@ class Replica(Generic[M]):
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
+        self._farewells = Farewells()
 
     async def __aenter__(self) -> Self:
         await self.start()
@@ -135,11 +137,13 @@ class Replica(Generic[M]):
 
     async def close(self) -> None:
         """Let waiting calls end, hand leadership over, and release the folder and the port."""
-        self._is_closing = True
         driver = self._driver
         if driver is None:
+            self._is_closing = True
             return
         try:
+            await self._farewells.say()
+            self._is_closing = True
             await changes.leave(driver)
         finally:
             driver.stop()

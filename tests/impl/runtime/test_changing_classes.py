@@ -144,6 +144,12 @@ def test_an_older_class_reads_a_large_record(change):
     assert parts.join(split, Codec([Old])) == Old(text=value.text, size=2)
 
 
+def test_a_default_that_is_not_a_number_is_left_out_too():
+    new = note(TEXT, SIZE, ("score", float, float("nan")))
+    data = Codec([new]).encode(new(text="a", score=float("nan")))
+    assert Codec([Old]).decode(data) == Old(text="a")
+
+
 def test_an_unknown_value_deep_down_is_refused_at_once():
     value = Tagged(text="a", tag="new")
     for _ in range(50):

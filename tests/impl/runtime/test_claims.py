@@ -17,6 +17,16 @@ def claim(home, kind, **options):
     return Queue(home, "name").take(seconds=600, **options)
 
 
+async def restore(virtual):
+    virtual.kill(1)
+    names = virtual.node(1).computer.disk.names
+    backup = names["backup"]
+    names.clear()
+    names["/backups/backup"] = backup
+    virtual.nodes._options["from_backup"] = "/backups/backup"
+    await virtual.start(1)
+
+
 async def line_up(places, kind, served):
     async def wait(home, number):
         async with claim(home, kind):
@@ -146,17 +156,54 @@ async def test_a_restore_delays_holders_for_one_period_whatever_restarts(virtual
     for item in "ab":
         await virtual[1].run(lambda home, item=item: Queue(home, "name").put(item))
     await virtual[1].backup("/backups/backup")
-    virtual.kill(1)
-    names = virtual.node(1).computer.disk.names
-    backup = names["backup"]
-    names.clear()
-    names["/backups/backup"] = backup
-    virtual.nodes._options["from_backup"] = "/backups/backup"
     restored_at = virtual.now
-    await virtual.start(1)
+    await restore(virtual)
     with pytest.raises(NotApplied, match="before the restore may still run; try again in 5 s"):
         await virtual.client().run(lambda home: enter(home, timeout=3))
     for _ in range(2):
         virtual.kill(1)
         await virtual.start(1)
         assert 8 <= await virtual[1].run(enter) - restored_at < 9
+
+
+@pytest.mark.parametrize("has_successor", [False, True])
+@in_virtual_time
+async def test_a_restore_revives_no_claim_beside_its_successor(virtual, has_successor):
+    await virtual.found(1, machine=Objects)
+    client = virtual.client()
+    token = await client.run(lambda home: Lock(home, "name").acquire())
+    await virtual[1].backup("/backups/backup")
+    if has_successor:
+        await virtual.client().run(lambda home: Lock(home, "name").acquire())
+    await restore(virtual)
+    await client.read(("size", "any"))
+    assert await client.run(lambda home: Lock(home, "name").renew(token)) != has_successor
+
+
+@both
+@pytest.mark.parametrize("cancels", [False, True])
+@in_virtual_time
+async def test_closing_at_any_moment_leaves_only_the_claim_of_a_block(virtual, by_client, cancels):
+    async def work(home, name):
+        async with Lock(home, name, seconds=600).hold():
+            inside.append(name)
+            await asyncio.sleep(10)
+
+    await virtual.found(1, machine=Objects)
+    await virtual[1].run(lambda home: Lock(home, "held", seconds=600).acquire())
+    inside = []
+    for name, seconds in [("held", 0.1), *((str(n), n * n / 4000) for n in range(12))]:
+        place = virtual.client() if by_client else virtual[1]
+        await place.run(lambda home: Queue(home, "name").put(1))
+        task = place.run(lambda home, name=name: work(home, name))
+        await asyncio.sleep(seconds)
+        if cancels:
+            task.cancel()
+        assert await virtual.timed(place.close()) < 0.1
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+        virtual.kill(1)
+        await virtual.start(1)
+    lines = await virtual[1].read(lambda o: {n: line.waiters for (_, n), line in o._lines.items()})
+    assert lines == {name: {} for name in ["held", *(() if cancels else inside)]}
+    assert 0 < len(inside) < 12

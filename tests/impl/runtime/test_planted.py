@@ -43,7 +43,7 @@ BUGS = {
     "the log names a snapshot before its file exists": (
         SnapshotMachine._take,
         "await in_thread(writing.finish)",
-        "self._taken = _Taken(index, name); self._hooks.wake()\n"
+        "self._taken = _Taken(index, name, writing.lineage); self._hooks.wake()\n"
         "            while self._log.snapshot_index < index: await asyncio.sleep(0)\n"
         "            writing.finish()",
         lone_node_loses_power,
@@ -102,8 +102,8 @@ BUGS = {
     ),
     "the old snapshot goes before the log is cut": (
         SnapshotMachine._take,
-        "self._taken = _Taken(index, name)",
-        "snapshots.remove_before(self._log.folder, index); self._taken = _Taken(index, name)",
+        "self._taken = _Taken(",
+        "snapshots.remove_before(self._log.folder, index); self._taken = _Taken(",
         lone_node_loses_power,
         "is missing",
     ),
