@@ -48,15 +48,25 @@ from benchmarks.waiters import commands_for_each
 _PAGE = """\
 ## Replicas
 
-`python -m benchmarks.runtime`. {machine}
+`python -m benchmarks.runtime rate latency waiters`. {machine}
 
 Three processes on loopback share the cores and one disk, with default options, and sync every
 write. Commands have 16 bytes, and are submitted in the leader's process. PySyncObj, a Raft library
 for Python, writes nothing to disk here.
-A cluster with the code of an earlier release takes turns with the present one.
 
 {rows}
 """
+_STRESS = """\
+## Replicas under stress
+
+`python -m benchmarks.runtime failover growth snapshot dicts link`. {machine}
+
+{rows}
+"""
+_SECTIONS = {
+    _PAGE: ("rate", "latency", "waiters"),
+    _STRESS: ("failover", "growth", "snapshot", "dicts", "link"),
+}
 
 
 @dataclass
@@ -108,8 +118,6 @@ def rate(found: Found) -> None:
         figure = f"{ours.rate:,.0f} commands/s; {cost:.0f} µs of processor time each, on all nodes"
         found.rows.append((f"{window:,} outstanding", figure))
         speed, memory = ours.rate / released.rate, ours.memory / released.memory
-        ratios = f"{speed:.2f} times its rate, {memory:.2f} times its memory"
-        found.rows.append((f"beside {RELEASE}, {window:,} outstanding", ratios))
         found.aim(f"{window} outstanding: at least the rate of {RELEASE}", speed, speed >= 1)
         found.aim(f"{window} outstanding: at most 1.2 times its memory", memory, memory <= 1.2)
         peer = partial(_peer, found, window, min(5, turns * seconds), ours.rate)
@@ -150,7 +158,6 @@ def latency(found: Found) -> None:
     found.rows.append(("1 outstanding, median", figure))
     found.aim("1 outstanding: at most 1.5 times (round trip + fsync)", ratio, ratio <= 1.5)
     share = median(commands) / median(released)
-    found.rows.append((f"beside {RELEASE}, 1 outstanding", f"{share:.2f} times its time"))
     found.aim(f"1 outstanding: 0.85 of the time of {RELEASE}", share, share <= 0.85)
 
 
@@ -242,7 +249,7 @@ def snapshot(found: Found) -> None:
 
 
 def dicts(found: Found) -> None:
-    """A snapshot of small dicts, beside pickle and the release. Then all nodes want one at once."""
+    """A snapshot of small dicts, beside pickle. Then all nodes want one at once."""
     keys = 10_000 if found.quick else 1_000_000
     with Cluster(snapshot_bytes=1 << 40) as cluster:
         leader = _fill(cluster, keys)
@@ -250,11 +257,9 @@ def dicts(found: Found) -> None:
         pickled = cluster.ask(leader, "pickle")
         cluster.ask(leader, "latencies", 1)
         silence = _longest_without_majority(cluster.ask_all(list(cluster.members), "silences"))
-    with Cluster(of_release=True, snapshot_bytes=1 << 40) as release:
-        released = release.ask(_fill(release, keys), "snapshot")
-    ratios = f"{ours / pickled:.2f} times pickle's, {ours / released:.2f} times that of {RELEASE}"
+    ratio = f"{ours / pickled:.2f} times pickle's"
     what = f"a snapshot of {keys:,} small dicts"
-    found.rows.append((what, f"{ours:.2f} s of processor time: {ratios}"))
+    found.rows.append((what, f"{ours:.2f} s of processor time: {ratio}"))
     found.rows.append(("all three take one: the longest silence of two", f"{silence:.2f} s"))
     found.aim("a snapshot: at most 1.5 times pickle's time", ours / pickled, ours <= 1.5 * pickled)
     found.aim("a majority answers throughout; seconds without", silence, silence < ours / 4)
@@ -300,23 +305,29 @@ ROWS = {
 }
 
 
-def _page(names: Sequence[str], quick: bool) -> tuple[str, bool]:
+def _page(template: str, names: Sequence[str], quick: bool) -> tuple[str, bool]:
     found = Found(quick=quick)
     for name in names:
         found.attempt(name, partial(ROWS[name], found))
     print_targets(found.targets)
+    versions = {"PySyncObj": pysyncobj_peer.version()} if "rate" in names else {}
     rows = table(["what", "figure"], found.rows)
-    return found.page(_PAGE, {"PySyncObj": pysyncobj_peer.version()}, rows=rows), found.failed
+    return found.page(template, versions, rows=rows), found.failed
 
 
 def main(words: Sequence[str]) -> int:
     """Measure the rows that are named."""
-    names = [word for word in words if word in ROWS]
-    if names and "--write" in words:
-        print("error: --write replaces all rows; name none", file=sys.stderr)
-        return 2
+    names = [word for word in words if word in ROWS] or list(ROWS)
     options = [word for word in words if word not in ROWS]
-    return publish(PERFORMANCE, partial(_page, names or list(ROWS)), options)
+    status = 0
+    for template, rows in _SECTIONS.items():
+        chosen = [name for name in rows if name in names]
+        if "--write" in words and 0 < len(chosen) < len(rows):
+            print(f"error: --write replaces a section; name {' '.join(rows)}", file=sys.stderr)
+            return 2
+        if chosen:
+            status = max(status, publish(PERFORMANCE, partial(_page, template, chosen), options))
+    return status
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """Measures three members of `ionian serve` beside three of etcd. Both keep their defaults.
 
 `python -m benchmarks.serve rates` measures only the rates, which takes about a minute.
+`stress` measures the rest.
 """
 
 from __future__ import annotations
@@ -31,9 +32,17 @@ _COLUMNS = ["", "Ionian", "etcd", "ratio"]
 _ELECTION_TIMEOUT = 1.0
 _SECTION = """## Serving etcd's API
 
-`python -m benchmarks.serve`: three members on loopback, fsync on, values of 256 bytes, \
+`python -m benchmarks.serve rates`: three members on loopback, fsync on, values of 256 bytes, \
 linearizable reads. For the rates, h2load calls the leader with one key, and shares the cores. \
 A member of Ionian can use little more than one core; etcd can use all.
+
+{table}
+
+{machine}
+"""
+_STRESS = """## Serving under stress
+
+`python -m benchmarks.serve stress`: the same clusters lose their leaders, and take many keys.
 
 {table}
 
@@ -120,17 +129,13 @@ async def _many_keys(cluster: Cluster, figures: Figures, keys: int) -> None:
 
 
 @contextmanager
-def _after_rates(effort: Effort, root: Path, found: list[Figures]) -> Iterator[list[Cluster]]:
+def _side_by_side(root: Path) -> Iterator[list[Cluster]]:
     """The servers take turns, so that a change in the machine's speed reaches both."""
     with ExitStack() as opened:
-        clusters = [
+        yield [
             opened.enter_context(Cluster(program, root / f"small-{number}", 3))
             for number, program in enumerate(_PROGRAMS)
         ]
-        for load in [*_LOADS] * effort.rounds:
-            for cluster, figures in zip(clusters, found, strict=True):
-                _rate(cluster, figures, load, effort)
-        yield clusters
 
 
 async def _measure(effort: Effort, root: Path) -> list[Figures]:
@@ -138,7 +143,7 @@ async def _measure(effort: Effort, root: Path) -> list[Figures]:
     for number, program in enumerate(_PROGRAMS):
         with Cluster(program, root / f"large-{number}", 3) as cluster:
             await _many_keys(cluster, found[number], effort.keys)
-    with _after_rates(effort, root, found) as clusters:
+    with _side_by_side(root) as clusters:
         for _ in range(effort.kills):
             for cluster, figures in zip(clusters, found, strict=True):
                 await _failover(cluster, figures)
@@ -163,7 +168,6 @@ def _rate_rows(both: Sequence[Figures]) -> list[page.Row]:
 def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
     failovers = [median(f.failovers) for f in both]
     return [
-        *_rate_rows(both),
         _row(f"failover, s, median of {effort.kills}", failovers, 2),
         _row(f"{effort.keys:,} keys: peak MB", [f.memory / 1e6 for f in both]),
         _row("slowest write while loading, s", [f.slowest_write for f in both], 2),
@@ -171,18 +175,21 @@ def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
     ]
 
 
-def _print_targets(ours: Figures, theirs: Figures) -> None:
+def _print_rate_targets(ours: Figures, theirs: Figures) -> None:
     rates = {load: median(ours.rates[load]) / median(theirs.rates[load]) for load in _LOADS}
-    failover = median(ours.failovers) / median(theirs.failovers)
-    memory = ours.memory / theirs.memory
     by_load = [
         (f"{aim} for {kind}, {n}", f"{rates[kind, n]:.2f}", rates[kind, n] >= aim)
         for (kind, n), aim in _LOADS.items()
     ]
+    page.print_targets(page.target("share of etcd's rate", by_load))
+
+
+def _print_targets(ours: Figures, theirs: Figures) -> None:
+    failover = median(ours.failovers) / median(theirs.failovers)
+    memory = ours.memory / theirs.memory
     wait = ("", f"{ours.slowest_write:.2f} s", ours.slowest_write <= _ELECTION_TIMEOUT)
     page.print_targets(
         [
-            *page.target("share of etcd's rate", by_load),
             *page.target("failover no slower", [("", f"{failover:.2f}", failover <= 1)]),
             *page.target("no election", [("", str(ours.elections), not ours.elections)]),
             *page.target("no more memory", [("", f"{memory:.2f}", memory <= 1)]),
@@ -198,27 +205,41 @@ def _check_programs() -> None:
         raise page.BenchmarkError(NO_H2LOAD)
 
 
-def measure_rates(_: bool) -> tuple[str, bool]:
-    """The first rows of the table."""
+def _section(template: str, rows: list[page.Row]) -> str:
+    version = page.call([*ETCD, "--version"]).split()[2]
+    return template.format(table=page.table(_COLUMNS, rows), machine=page.conditions(etcd=version))
+
+
+def rates(quick: bool) -> tuple[str, bool]:
+    """The section on rates."""
     _check_programs()
+    effort = QUICK if quick else FULL
     both = [Figures() for _ in _PROGRAMS]
-    with tempfile.TemporaryDirectory() as root, _after_rates(FULL, Path(root), both):
-        return page.table(_COLUMNS, _rate_rows(both)), False
+    with tempfile.TemporaryDirectory() as root, _side_by_side(Path(root)) as clusters:
+        for load in [*_LOADS] * effort.rounds:
+            for cluster, figures in zip(clusters, both, strict=True):
+                _rate(cluster, figures, load, effort)
+    _print_rate_targets(*both)
+    return _section(_SECTION, _rate_rows(both)), False
 
 
-def measure(quick: bool) -> tuple[str, bool]:
-    """The section of the page."""
+def stress(quick: bool) -> tuple[str, bool]:
+    """The section on failovers and many keys."""
     _check_programs()
     effort = QUICK if quick else FULL
     with tempfile.TemporaryDirectory() as root, asyncio.Runner(loop_factory=uvloop.Loop) as runner:
         both = runner.run(_measure(effort, Path(root)))
     _print_targets(*both)
-    version = page.call([*ETCD, "--version"]).split()[2]
-    table = page.table(_COLUMNS, _rows(both, effort))
-    return _SECTION.format(table=table, machine=page.conditions(etcd=version)), False
+    return _section(_STRESS, _rows(both, effort)), False
+
+
+def main(words: Sequence[str]) -> int:
+    """Measure the sections that are named, or both."""
+    sections = {"rates": rates, "stress": stress}
+    names = [word for word in words if word in sections] or list(sections)
+    options = [word for word in words if word not in sections]
+    return max(page.publish(page.PERFORMANCE, sections[name], options) for name in names)
 
 
 if __name__ == "__main__":
-    if sys.argv[1:] == ["rates"]:
-        sys.exit(page.publish(page.PERFORMANCE, measure_rates, []))
-    sys.exit(page.publish(page.PERFORMANCE, measure))
+    sys.exit(main(sys.argv[1:]))

@@ -17,6 +17,7 @@ TEMPLATES = [
     "progress:_PAGE",
     "proofs:_PAGE",
     "runtime:_PAGE",
+    "runtime:_STRESS",
     "throughput:SECTION",
 ]
 

@@ -51,7 +51,9 @@ SMALLER = {
     ),
 }
 ELSEWHERE = {
-    *(f"-m benchmarks.{name}" for name in ("against_release", "runtime", "serve")),
+    *(f"-m benchmarks.{name}" for name in ("against_release", "serve rates", "serve stress")),
+    "-m benchmarks.runtime rate latency waiters",
+    "-m benchmarks.runtime failover growth snapshot dicts link",
     *(f"-m proofs.second_solver{option}" for option in ("", " --deployed")),
 }
 """tests/benchmarks and tests/proofs run these."""
