@@ -30,15 +30,24 @@ PROVABLE: Final = ("raft", "paxos")
 DEFAULT_NODES: Final = ANY_SIZE
 
 
-def subject_of(name: str, nodes: int) -> Subject:
-    """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError."""
+def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
+    """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError.
+
+    That of Raft for ANY_SIZE includes changes of members. With `members`, it has only these.
+    """
     if name not in PROVABLE:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
     if type(nodes) is not int or nodes not in (ANY_SIZE, *SIZES):
         raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
+    if members and name != "raft":
+        raise IonianError(f"the members of {name} never change; only raft has such a proof")
     import_module(f"impl.{name}")  # an error in the code is not one of the proof
     try:
-        found: Subject = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
+        if members or (name, nodes) == ("raft", ANY_SIZE):
+            changing = import_module("conformance.raft.proof.members.obligations")
+            found: Subject = changing.subject(nodes) if members else changing.whole()
+        else:
+            found = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
     except (ImportError, AttributeError, NameError, TypeError) as error:
         return _unreadable(name, nodes, unfit(error))
     return found
@@ -58,9 +67,11 @@ def prove_code(
     nodes: int = DEFAULT_NODES,
     settings: Settings = Settings(),
     progress: Callable[[CodeProof], None] = lambda _: None,
+    *,
+    members: bool = False,
 ) -> CodeProof:
     """Prove or refute that each call of an implementation follows its spec."""
-    return prove_all(partial(subject_of, name, nodes), settings, progress)
+    return prove_all(partial(subject_of, name, nodes, members), settings, progress)
 
 
 def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
@@ -73,6 +84,8 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
         IonianError: There is no such call, or the state does not satisfy the invariant.
     """
     obligations = {o.name: o for o in subject_of(name, nodes).obligations}
+    if call not in obligations and name == "raft":
+        obligations = {o.name: o for o in subject_of(name, nodes, members=True).obligations}
     if call not in obligations or node not in range(nodes + 1):
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
     found = replay(obligations[call], inputs if node == ANY_NODE else _at_node(node, inputs))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from conformance.paxos.proof.scope import SCOPE as PAXOS
-from conformance.raft.proof.scope import SCOPE as RAFT
+from conformance.raft.proof.members.scope import SCOPE as RAFT
 from model_check.symbolic.proving.scope import Limit
 
 PAGE = Path(__file__).parents[1] / "docs" / "evidence.md"

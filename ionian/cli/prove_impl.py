@@ -38,7 +38,12 @@ class _Name(click.Choice[str]):
     "--nodes",
     type=click.IntRange(SIZES[0], SIZES[-1]),
     metavar="N",
-    help="Prove only clusters of this size (default: any size).",
+    help="Prove only this number of fixed members (default: any number).",
+)
+@click.option(
+    "--members",
+    is_flag=True,
+    help="Prove only raft's changes of members, among --nodes ids (default: 3).",
 )
 @click.option(
     "--jobs",
@@ -69,6 +74,7 @@ def prove_impl(
     *,
     name: str,
     nodes: int | None,
+    members: bool,
     jobs: int | None,
     fresh: bool,
     timeout: float,
@@ -91,7 +97,7 @@ def prove_impl(
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
-        proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress)
+        proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress, members=members)
     write_json(json_file, CodeProofResult(proof).to_json())
     print_code_proof(console(), proof, full=full)
     return EXIT_STATUS[proof.verdict]

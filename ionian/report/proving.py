@@ -174,6 +174,7 @@ def prove_impl(
     name: str,
     *,
     nodes: int | None = None,
+    members: bool = False,
     timeout: float = 60.0,
     seed: int = 0,
     fresh: bool = False,
@@ -185,7 +186,9 @@ def prove_impl(
 
     Args:
         name: `raft` or `paxos`.
-        nodes: The size of the cluster, from 1 to 5. None proves any size.
+        nodes: The number of fixed members, from 1 to 5. None proves any number, and for Raft
+            also changes of members among 3 ids.
+        members: Prove only the changes of Raft's members, among `nodes` ids, by default 3.
         timeout: Seconds for one query to the solver.
         seed: Chooses the paths that CPython replays.
         fresh: Repeat all obligations, also those that no change has reached since their proof.
@@ -201,7 +204,9 @@ def prove_impl(
     if nodes == 0:
         raise IonianError("a cluster has at least 1 node; write nodes=None for any size")
     size = DEFAULT_NODES if nodes is None else nodes
-    proof = prove_code(name, size, Settings(timeout=timeout, seed=seed, fresh=fresh))
+    proof = prove_code(
+        name, size, Settings(timeout=timeout, seed=seed, fresh=fresh), members=members
+    )
     if proof.stopped:
         raise KeyboardInterrupt
     return CodeProofResult(proof)

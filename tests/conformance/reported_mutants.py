@@ -147,7 +147,7 @@ MEMBERS_AND_LEASES = (
     Replacement(
         "a deleted configuration stays in use",
         "log.Log._truncate",
-        seeing("configurations", lambda *_: Configurations((1,))),
+        seeing("configurations", lambda log, *_: Configurations(log.configurations.latest.voters)),
     ),
     Replacement(
         "a second learner is promoted before the first promotion is committed",

@@ -9,5 +9,6 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 - `obligations.py`: the calls. `arrivals.py`: their messages. `writes.py`: Readys and crashes.
 - `judge.py` finds the spec's steps for a call; `reads.py` those for reads. `rounds.py`: loops.
 - `ownership.py`: who may change a list. `data.py`: the obligations for Config and Entries.
+- `members/`: the same proof with changes of members.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

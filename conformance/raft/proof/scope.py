@@ -32,9 +32,18 @@ RESERVED = b"\xff\xff"
 
 def is_covered(config: Config) -> bool:
     """Whether the obligations start from this Config, among all others."""
+    return all_of(holds_item(config.voters, config.id), _has_usual_values(config))
+
+
+def joins_later(config: Config) -> bool:
+    """Whether only the obligations with changes of members start from this Config."""
+    is_new = all_of(config.id > 0, not_(holds_item(config.voters, config.id)))
+    return all_of(config.dynamic_members, is_new, _has_usual_values(config))
+
+
+def _has_usual_values(config: Config) -> bool:
     voters = config.voters
     return all_of(
-        holds_item(voters, config.id),
         *[all_of(n > 0, n < LIMIT, not_(holds_item(voters[:i], n))) for i, n in enumerate(voters)],
         *[shape.fits(getattr(config, name)) for name, shape in OPTIONS.items()],
     )
@@ -42,10 +51,18 @@ def is_covered(config: Config) -> bool:
 
 def is_excluded(config: Config) -> bool:
     """Whether a limit below names this Config. The obligation `config` shows that none is left."""
-    joins_later = all_of(config.dynamic_members, not_(holds_item(config.voters, config.id)))
-    return any_of(config.lease_ticks > 0, joins_later, *[n >= LIMIT for n in config.voters])
+    return any_of(config.lease_ticks > 0, joins_later(config), *[n >= LIMIT for n in config.voters])
 
 
+ONLY_VOTERS_SEND = Limit(
+    "with dynamic_members, only the voters send",
+    "`Replica` and `serve` use this option.",
+)
+CHANGES = Limit(
+    "changes of members",
+    "This includes learners, and nodes that join later. `members/` proves them.",
+    "Raft.change_members* Members.* members_in Snapshot.members",
+)
 SCOPE = Scope(
     "impl.raft",
     __file__,
@@ -93,10 +110,7 @@ SCOPE = Scope(
             "all nodes have the same voters, with distinct ids from 1 to 2^63 - 1",
             "Each node may list them in another order.",
         ),
-        Limit(
-            "with dynamic_members, only the voters send",
-            "`Replica` and `serve` use this option.",
-        ),
+        ONLY_VOTERS_SEND,
         Limit(
             "the entries in a stranger's message are well-formed",
             "Both columns have the same length, follow `prev_log_index`, and have sorted terms.",
@@ -108,12 +122,7 @@ SCOPE = Scope(
         *OF_THE_ENGINE,
     ),
     exclusions=(
-        Limit(
-            "changes of members",
-            "This includes learners, and nodes that join later. `deployed-raft` proves them for a "
-            "spec without writes in flight. Their code is [tested](../docs/check-a-refactor.md).",
-            "Raft.change_members* Members.* members_in Snapshot.members",
-        ),
+        CHANGES,
         Limit(
             "leases",
             "`lease_ticks` is 0. A proof of leases needs a model of clocks.",

@@ -7,7 +7,7 @@ rewritten body that asks `hooks.py` for these. The classes and the modules stay 
 - `rewriting.py`, `syntax.py` and `blocks.py` change a body. `calls.py` has the built-ins that it
   may call. `crowd_calls.py` has them for any number of nodes.
 - `loops.py` has the rules for loops without a bound. `merging.py`, `joins.py` and `blending.py`
-  save paths.
+  save paths, and so does `restarts.py`.
 - `admission.py` lists the classes and constants that the code may have. `attributes.py` hides the
   insides of the models. `texts.py`: f-strings and logging. `patterns.py`: `match`.
 - `assignments.py` reads what the code assigns to a field. `imports.py`: what an import reads.

@@ -10,6 +10,7 @@ from model_check.symbolic.code.texts import LOGGING
 from model_check.symbolic.values.choices import Choice, resolve
 from model_check.symbolic.values.counts import Counts
 from model_check.symbolic.values.crowds import CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union
+from model_check.symbolic.values.groups import Group
 from model_check.symbolic.values.lists import Deque, Outbox, Range
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.shares import Share
@@ -18,7 +19,7 @@ from model_check.symbolic.values.streams import Stream
 from model_check.symbolic.values.tables import Keys, OpenDict, Set, View
 from model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
-_MODELS = (Choice, Counts, Deque, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
+_MODELS = (Choice, Counts, Deque, Group, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
 _CROWDS = (CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union)
 _OTHERS = (Bool, Bytes, Int, Text, logging.getLogger())
 GUARDED = {"args", *[name for each in (*_MODELS, *_CROWDS, *_OTHERS) for name in dir(each)]}

@@ -25,6 +25,7 @@ from model_check.symbolic.values import terms
 from model_check.symbolic.values.choices import as_int, resolve, truth, type_of
 from model_check.symbolic.values.containers import iterated
 from model_check.symbolic.values.counts import counts
+from model_check.symbolic.values.groups import Group
 from model_check.symbolic.values.lists import (
     Deque,
     Items,
@@ -115,7 +116,7 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
 def _extreme_of_any(
     items: Items[Any], is_max: bool, default: Any = _MISSING, key: Any = None
 ) -> Any:
-    """Any item: that it is the extreme one is only a wish."""
+    """Any item: that it is the extreme one is only a wish, unless summaries need it."""
     if key is not None:
         raise Undecided("an extreme by a key in a list of any length has no model")
     if not items.size:
@@ -126,6 +127,8 @@ def _extreme_of_any(
         raise Undecided("in a list of any length, only numbers and bytes have an extreme")
     found = items.read(number("place of an extreme", 0, items.size - 1))
     beats = operator.ge if is_max else operator.le
+    if type(found) is Bytes and now.path.summaries.orders_bytes:
+        now.run.define(now.run.for_all(0, items.size - 1, lambda i: beats(found, items.read(i))))
     _exact_if_short(items, lambda i: beats(found, items.read(i)))
     return found
 
@@ -269,7 +272,7 @@ def _bisect(plain: Any) -> Any:
         values = resolve(values)
         if not is_open(values):
             return plain(values, wanted, lo, hi, key=key)
-        if hi is not None or is_symbolic(lo) or lo:
+        if hi is not None or type(lo) is not int or lo < 0 or (lo and lo > length(values)):
             raise Undecided("a bisection within a part of a list of any length has no model")
         items: Any = content_of(values)
         rank = key or (lambda item: item)
@@ -277,14 +280,24 @@ def _bisect(plain: Any) -> Any:
         # The key and the comparison must not raise for any item.
         for item in Stream(values).find(lambda item: before(rank(item), wanted) is None):
             before(rank(item), wanted)
-        place = number("place of a bisection", 0, items.size)
+        place = number("place of a bisection", lo, items.size)
         if key is None:
-            _exact_if_short(items, lambda i: before(items.read(i), wanted) == (i < place))
+            # A bisection ends between such neighbours, even if the list is not sorted.
+            now.run.define(any_of(place == lo, before(items.read(place - 1), wanted)))
+            now.run.define(any_of(place == items.size, not_(before(items.read(place), wanted))))
+            _exact_if_short(items, lambda i: i < lo or before(items.read(i), wanted) == (i < place))
         else:
             now.run.approximate()
         return place
 
     return model
+
+
+def _tuple(given: Iterable[object] = ()) -> Iterable[object]:
+    values = resolve(given)
+    if type(values) is Group:
+        return values
+    return tuple(item for item in iterated(to_iterate(values)))
 
 
 def _dict(source: Any = (), /, **named: Any) -> Dict:
@@ -426,7 +439,7 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (zip, _zip),
     (enumerate, _enumerate),
     (reversed, _reversed),
-    (tuple, lambda values=(): tuple(item for item in iterated(to_iterate(values)))),
+    (tuple, _tuple),
     (list, lambda values=(): List(content_of(to_iterate(values)))),
     (deque, _deque),
     (Counter, lambda: counts(Counter)),

@@ -56,6 +56,15 @@ class Universal(Fact):
         return found
 
 
+@dataclass(frozen=True)
+class Definition:
+    """An index that always exists, and what holds of it (`lasts.py`)."""
+
+    index: int
+    fact: bool
+    universal: Universal
+
+
 def instances(universals: Iterable[Universal], points: Points) -> Facts:
     """What some facts say of some points."""
     found: Facts = {}

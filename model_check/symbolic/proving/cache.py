@@ -59,7 +59,7 @@ class Cache:
     def __init__(self, program: Program, subject: Subject, seed: int) -> None:
         self._program = program
         key = digest_of_sources(subject.sources), program.outline, subject.name, subject.nodes, seed
-        self._folder = cache_root() / "code-proofs" / _name_for(key)
+        self._folder = cache_root() / "code-proofs" / _name_for((key, subject.changing_ids))
 
     def find(self, obligation: Obligation) -> Outcome | None:
         """The outcome of an earlier proof that still holds."""

@@ -27,6 +27,8 @@ from model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Viola
 from model_check.symbolic.values.terms import Term, Text
 from model_check.symbolic.values.writes import fields_of
 
+_LONG_TABLE = 100
+"""In characters."""
 _MOST_LINES = 1_000_000
 """Wrong code may loop for ever in a state that the prover has made up."""
 
@@ -127,11 +129,23 @@ def explained(
         fewer = again({k: v for k, v in found.run.used.items() if k != name})
         if fewer.broken == claim:
             found = fewer
+    for name, table in list(found.run.used.items()):
+        if isinstance(table, dict) and len(repr(table)) > _LONG_TABLE:
+            found = _with_shorter(name, again, found)
     inputs = found.run.used
     if not claim.rule:
         excuses = [rule for rule in rules if again(inputs, rule).broken != claim]
         claim = replace(claim, rule=excuses[0] if excuses else "")
     return Counterexample(claim, inputs, found.run.lines)
+
+
+def _with_shorter(name: str, again: Callable[..., Replayed], found: Replayed) -> Replayed:
+    """The same failure, with fewer values of an input that is a function."""
+    for index in sorted(found.run.used.get(name, ()), reverse=True):
+        shorter = {i: value for i, value in found.run.used.get(name, {}).items() if i != index}
+        if shorter and (other := again(found.run.used | {name: shorter})).broken == found.broken:
+            found = other
+    return found
 
 
 def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain) -> Any:

@@ -32,7 +32,7 @@ def constant(name: str, make: Callable[[], T]) -> T:
     path, made = now.path, now.path.search.constants
     if name not in made:
         made[name] = _FORKS if path.script.position else _without_fork(make)
-    return _frozen(make()) if made[name] is _FORKS else cast("T", made[name])
+    return frozen(make()) if made[name] is _FORKS else cast("T", made[name])
 
 
 def _without_fork(make: Callable[[], object]) -> object:
@@ -41,7 +41,7 @@ def _without_fork(make: Callable[[], object]) -> object:
     sizes, before = path.sizes(), (path.script, path.search.joins, path.uses.copy())
     path.script, path.search.joins = trial, False
     try:
-        found = _frozen(make())
+        found = frozen(make())
     except Signal:
         return _FORKS
     finally:
@@ -54,8 +54,9 @@ def _without_fork(make: Callable[[], object]) -> object:
     )
 
 
-def _frozen(thing: T) -> T:
-    for part in held_by(thing):
+def frozen(thing: T) -> T:
+    """From now on, nothing in it may change."""
+    for part in held_by(thing) if now.is_symbolic else ():
         now.run.writes.forget(part)
         if isinstance(part, Mutable):
             part.is_constant, part.born = True, -1

@@ -186,7 +186,7 @@ OUT_OF_SCOPE = {
     "quorums other than majorities": ["a part of a listed quorum counts as a quorum"],
 }
 PLANTED = [*[m for m in everyone() if m.package in PROVABLE], *BELIEFS_AND_TIMERS]
-"""The other mistakes of `reported_mutants.py` need changes of members, or leases."""
+"""The other mistakes of `reported_mutants.py` need leases, or stand in `test_members.py`."""
 CASES = [
     (package, call, name)
     for package, table in (("raft", IN_RAFT), ("paxos", IN_PAXOS))

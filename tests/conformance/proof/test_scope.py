@@ -140,7 +140,8 @@ class Nothing:
 
 
 def _replica(folder, client, *peers):
-    asyncio.run(Replica(Nothing(), folder=folder, members=dict(enumerate(peers, 1))).start())
+    members = dict(zip((1, 3, 2), peers, strict=True))
+    asyncio.run(Replica(Nothing(), folder=folder, members=members).start())
 
 
 def _serve(folder, client, *peers):
@@ -180,4 +181,6 @@ def test_the_nodes_that_users_run_are_covered(start, tmp_path):
         config, has_no_tracer_or_clock = ours.recv()
     assert len(config.voters) == 3
     assert is_covered(config)
+    assert config.dynamic_members
+    assert config.voters == tuple(sorted(config.voters))
     assert has_no_tracer_or_clock

@@ -1,0 +1,138 @@
+"""What else holds between two calls if the members may change.
+
+The first clauses say that `Configurations.at` gives the configuration of the spec's log.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from conformance.raft.proof.invariant import Facts
+from conformance.raft.proof.members.encoding import is_marked
+from conformance.raft.proof.members.rows import Rows, rows_in
+from conformance.raft.proof.members.state import command_at, spec_of
+from conformance.raft.proof.members.summaries import flags_of
+from conformance.raft.proof.world import World
+from impl.raft import Role
+from model_check.symbolic.proving.obligations import Invariant, Statement
+from model_check.symbolic.values.choices import cases_of, identical, is_none, same, type_of
+from model_check.symbolic.values.groups import rises
+from model_check.symbolic.values.lists import holds_item
+from model_check.symbolic.values.run import Fact, now
+from model_check.symbolic.values.tables import each_entry
+from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+
+OF_MEMBERS = Invariant[World]()
+clause = OF_MEMBERS.clause
+
+
+def _rows_of(w: World) -> Rows:
+    return rows_in(w.node.log.configurations)
+
+
+def _is_in_force(w: World, row: int, index: int) -> bool:
+    """Whether a row has the last change up to an index. Row 0 has the first members."""
+    spec = spec_of(w)
+    has_them = spec.encoding.agree(_rows_of(w).read(row), spec.members_at(index))
+    return all_of(row <= index, has_them, is_marked(spec.last_change(index)) == (row > 0))
+
+
+def _was_seen(w: World, index: int) -> bool:
+    """Whether no snapshot stands for an entry. One that waits hides only those not yet applied."""
+    is_applied = all_of(w.stored_snapshot_index < index, index <= w.applied)
+    return any_of(is_applied, w.node.handed_index < index)
+
+
+# --- The configurations are those of the log
+
+
+@clause()
+def configurations_span_the_log(w: World) -> bool:
+    """The configurations reach back to the stored snapshot, and none is beyond the log."""
+    rows = _rows_of(w)
+    begins = all_of(rows.first >= 0, rows.first <= w.stored_snapshot_index)
+    return all_of(begins, rows.last <= w.mine.log.last)
+
+
+@clause()
+def stored_configuration_is_known(w: World) -> bool:
+    """The node knows the configuration at its stored snapshot."""
+    index = w.stored_snapshot_index
+    return _is_in_force(w, _rows_of(w).in_force(index), index)
+
+
+@clause()
+def handed_configuration_is_known(w: World) -> bool:
+    """The node knows the configuration at `handed_index`."""
+    index = w.node.handed_index
+    return _is_in_force(w, _rows_of(w).in_force(index), index)
+
+
+def ends_of(w: World) -> dict[Callable[[World], Statement], int]:
+    """For these two clauses: the index up to which they read the rows and the log."""
+    return {
+        stored_configuration_is_known: w.stored_snapshot_index,
+        handed_configuration_is_known: w.node.handed_index,
+    }
+
+
+@clause()
+def configurations_are_the_logs(w: World) -> bool | Fact:
+    """After a snapshot, the node knows each configuration in its log, and no other."""
+    rows, log, alike = _rows_of(w), w.mine.log, spec_of(w).encoding.begin_alike
+
+    def is_known(index: int) -> bool:
+        return implies(_was_seen(w, index), alike(rows.at(index), command_at(log, index)))
+
+    return now.run.for_all(1, log.last, is_known)
+
+
+@clause()
+def applied_entries_stay(w: World) -> bool:
+    """A received snapshot replaces no applied entry by another one."""
+    return w.applied <= w.mine.unchanged
+
+
+def uses_the_latest(w: World) -> bool:
+    """Whether the node uses the latest configuration in its log.
+
+    This follows from the clauses, as the obligation `latest_members` shows. So no call claims it.
+    """
+    return _is_in_force(w, _rows_of(w).last, w.mine.log.last)
+
+
+# --- Leaders
+
+
+@clause()
+def followers_are_listed_twice(w: World) -> Facts:
+    """`followers` and `progress` hold the same objects, for some peers in rising order."""
+    yield type_of(w.node.progress) is dict
+    for when, followers in cases_of(w.node.followers):
+        yield implies(when, type_of(followers) is list)
+        yield implies(when, _are_the_followers(w, list(followers)))
+
+
+def _are_the_followers(w: World, followers: list[Any]) -> bool:
+    def is_listed(n: int, found: object) -> bool:
+        return any_of(*[all_of(p.id == n, identical(found, p)) for p in followers])
+
+    ids, progress = [p.id for p in followers], w.node.progress
+    are_peers = [holds_item(w.peers, n) for n in ids]
+    return all_of(rises(ids), *are_peers, *flags_of(ids, progress), each_entry(progress, is_listed))
+
+
+@clause()
+def leader_follows_its_members(w: World) -> Facts:
+    """A leader has a Progress for each other member. Any other node has none, and no change."""
+    node, leads = w.node, w.has_role(Role.LEADER)
+    groups = spec_of(w).encoding.groups(node.log.configurations.latest)
+    tracked = flags_of(w.peers, node.progress)
+    yield any_of(
+        leads, all_of(not_(any_of(node.changing, *tracked)), is_none(node.transfer_target))
+    )
+    for place, (peer, is_tracked) in enumerate(zip(w.peers, tracked, strict=True), 1):
+        yield implies(all_of(leads, groups.nodes[place]), is_tracked)
+        yield any_of(is_tracked, w.spec.read("match_index", (w.me, peer)) == 0)
+        yield implies(same(node.transfer_target, peer), groups.voters[place])

@@ -1,0 +1,120 @@
+"""Takes the spec's steps for a change of members."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from conformance.raft.proof import reads
+from conformance.raft.proof.arrivals import Arrival
+from conformance.raft.proof.judge import Judge
+from conformance.raft.proof.members.arbitrary import SceneWithMembers
+from conformance.raft.proof.members.encoding import Flags, are_equal, is_marked, rest_of
+from conformance.raft.proof.members.state import command_at, define_snapshot, spec_of
+from conformance.raft.proof.members.summaries import flags_of
+from impl.raft import Ready, Role, messages, removal
+from impl.raft.messages import Message
+from model_check.symbolic.proving.obligations import Refused
+from model_check.symbolic.values.choices import one_of, resolve, same
+from model_check.symbolic.values.lists import length
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+
+T = TypeVar("T")
+_MOST_CHANGES = 3
+"""In one call. The spec refuses the second change of voters anyway."""
+
+
+class JudgeOfMembers(Judge):
+    """Judges a call at a node whose members may change."""
+
+    scene: SceneWithMembers
+    goal: tuple[Flags, Flags] | None = None
+    """If this call may append a configuration: the voters and learners that it must lead to."""
+    _snapshot: bytes | None = None
+
+    def before(self, arrival: Arrival) -> None:
+        """The reply to a read may also be one about a removal."""
+        m = arrival.message
+        if type(m) is messages.ReadReply:
+            context = resolve(one_of("reserved context", m.context, *removal.CONTEXTS))
+            object.__setattr__(m, "context", context)
+        super().before(arrival)
+
+    def approach(self) -> None:
+        """A leader also forgets the nodes that are no followers."""
+        super().approach()
+        w = self.w
+        if w.has_role(Role.LEADER):
+            for peer, stays in zip(w.peers, flags_of(w.peers, w.node.progress), strict=True):
+                w.spec.take("forget_follower", w.me, peer, when=not_(stays))
+
+    def _append(self) -> None:
+        w, encoding = self.w, self.scene.encoding
+        for _ in range(_MOST_CHANGES):
+            index = w.mine.log.last + 1
+            if self.goal is None or w.tail.last < index:
+                break
+            command = command_at(w.tail, index)
+            is_plain = all_of(is_marked(command), rest_of(command) == b"")
+            now.run.claim("The entry of a change holds a configuration, and no command.", is_plain)
+            groups = encoding.groups(command)
+            voters = spec_of(w).set_of(groups.voters)
+            w.spec.take("change_members", w.me, command, voters, any_of(*groups.old_voters))
+            sentence = "Each entry of a change leads to the members that the caller has named."
+            now.run.claim(sentence, are_equal(groups.goal, self.goal))
+        super()._append()
+
+    def judge_output(self) -> None:
+        """Any follower may confirm a read."""
+        with self.scene.with_each_follower():
+            super().judge_output()
+
+    def _message(self, m: Message, waits: bool) -> None:
+        if type(m) is not messages.ReadReply:
+            super()._message(m, waits)
+            return
+        now.run.claim("A message names its sender.", m.sender == self.w.me)
+        if m.context is not removal.ANSWER:
+            reads.answer(self.w, m.receiver, m.context, m.read_index)
+
+    # --- What the state machine gets
+
+    def for_the_machine(self, data: bytes) -> bytes:
+        """It gets no configuration."""
+        return rest_of(data)
+
+    def state_after(self, index: int) -> bytes:
+        """The next call must make the data of the snapshot from it."""
+        define_snapshot(self.w, index)
+        self._snapshot = self.w.state_after(index)
+        return rest_of(self._snapshot)
+
+    def call(
+        self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
+    ) -> T | Refused:
+        """Two strings with the same members and the same rest are equal."""
+        found: Any = super().call(method, *given, may_raise=may_raise)
+        wanted, self._snapshot = self._snapshot, None
+        if wanted is not None:
+            begins = self.scene.encoding.begin_alike(found, wanted)
+            is_right = all_of(begins, rest_of(found) == rest_of(wanted))
+            now.run.claim(
+                "A snapshot has the members and the state after its last entry.", is_right
+            )
+            now.run.assume(implies(is_right, same(found, wanted)))
+        return found  # type: ignore[no-any-return]  # what the base class has returned
+
+    def judge_members(self, work: Ready) -> None:
+        """If the committed entries hold configurations, the Ready names the last."""
+        w, sentence = self.w, "A Ready has the members after its entries, if these change them."
+        run, members = resolve(work.committed), resolve(work.members)
+        if run is None:
+            now.run.claim(sentence, members is None)
+            return
+        first, last, log = run.first_index, run.first_index + length(run.terms) - 1, w.mine.log
+        if members is None:
+            has_none = now.run.for_all(first, last, lambda i: not_(is_marked(command_at(log, i))))
+            now.run.claim(sentence, has_none)
+        else:
+            now.run.claim(sentence, self.scene.encoding.agree(members, spec_of(w).members_at(last)))

@@ -1,0 +1,164 @@
+"""The calls that differ if the members may change. All others are those of fixed members."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from types import MethodType
+from typing import Any, cast
+
+from conformance.raft.proof import obligations, writes
+from conformance.raft.proof.judge import describe
+from conformance.raft.proof.members import contracts
+from conformance.raft.proof.members.arbitrary import SceneWithMembers
+from conformance.raft.proof.members.invariant import uses_the_latest
+from conformance.raft.proof.members.judge import JudgeOfMembers
+from conformance.raft.proof.members.rounds import Changing, ChangingAndSending, Starting
+from conformance.raft.proof.members.row_contracts import configurations
+from conformance.raft.proof.members.scope import DEFAULT_IDS, SCOPE
+from conformance.raft.proof.members.state import spec_of
+from conformance.raft.proof.members.summaries import flags_of
+from conformance.raft.proof.world import World
+from impl.raft import ProposalRefused, UsageError
+from model_check.symbolic.code.restarts import Restart
+from model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject, result
+from model_check.symbolic.proving.scope import Body
+from model_check.symbolic.shapes import Among
+from model_check.symbolic.values.choices import one_of, resolve
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import all_of, any_of, flag, number
+
+Call = Callable[[World, JudgeOfMembers], None]
+
+
+def change_members(w: World, judge: JudgeOfMembers) -> None:
+    """The caller names any voters and learners, in any order."""
+    ids, before = judge.scene.voters, w.mine.log.last
+    count = resolve(one_of("named nodes", *range(len(ids) + 1)))
+    named = tuple(Among(ids).any("named node") for _ in range(count))
+    split = resolve(one_of("named voters", *range(count + 1)))
+    voters, learners = named[:split], named[split:]
+    judge.goal = flags_of(ids, voters), flags_of(ids, learners)
+    refusals = ProposalRefused, UsageError
+    now.run.show("named", lambda: f"voters {voters}, learners {learners}")
+    given = result(iter, voters), result(iter, learners)  # the node may read them only once
+    index = resolve(judge.call(w.node.change_members, *given, may_raise=refusals))
+    if not isinstance(index, Refused):
+        is_right = all_of(index == before + 1, w.node.log.last_index == index)
+        now.run.claim("`change_members` returns the index of its entry.", is_right)
+
+
+def ready(w: World, judge: JudgeOfMembers) -> None:
+    """A leader may also append the next entry of a change, or complete it."""
+    node = w.node
+    now.run.assume(w.is_idle)
+    judge.goal = judge.scene.encoding.groups(node.log.configurations.latest).goal
+    last_index, to_replicate = node.log.last_index, node.to_replicate
+
+    def has_changed() -> bool:
+        return any_of(node.log.last_index != last_index, node.to_replicate != to_replicate)
+
+    def finish() -> None:
+        boxes = node.outbox, node.outbox_after_write, node.read_states
+        are_kept = [*map(id, boxes)] == [*map(id, (judge.early, judge.late, judge.answers))]
+        now.run.claim("Only a Ready empties an outbox.", all_of(are_kept, w.is_idle))
+        judge.finish()
+
+    if now.is_symbolic and to_replicate:
+        node.followers = resolve(node.followers)
+        now.path.after_if = Restart(cast("MethodType", node.ready), has_changed, finish)
+    writes.ready(w, judge, ChangingAndSending)
+
+
+def out_of_turn(w: World, judge: JudgeOfMembers) -> None:
+    """The caller asks a question, or makes a call that the node must refuse."""
+    node = w.node
+    which = resolve(one_of("call", "has_ready", "ready or advance", "snapshot_data", "others"))
+    if which == "has_ready":
+        judge.call(node.has_ready)
+    elif which == "ready or advance":
+        method: Callable[[], object] = node.advance if w.is_idle else node.ready
+        found = judge.call(method, may_raise=(UsageError,))
+        now.run.claim("The node refuses a call that is out of turn.", isinstance(found, Refused))
+    elif which == "snapshot_data":
+        index = number("asked index", 1)
+        now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
+        judge.call(node.snapshot_data, index, judge.state_after(index))
+    else:
+        for show in (repr, str):
+            judge.call(show, node)
+        names = "members", "voters", "quorum", "is_member"
+        told: list[Any] = [judge.call(getattr, node, name) for name in names]
+        is_right = judge.scene.encoding.agree(told[0], spec_of(w).members_at(w.mine.log.last))
+        now.run.claim("`members` is the latest configuration in the log.", is_right)
+
+
+def start(nodes: int) -> None:
+    """A node finds its configurations in any storage."""
+    scene = SceneWithMembers(nodes, leads=False)
+    if now.is_symbolic:
+        now.path.frame = Starting(scene.world)
+    writes.start(scene)
+
+
+def latest_members(nodes: int) -> None:
+    """What each call may assume beside the clauses."""
+    w = SceneWithMembers(nodes, leads=bool(flag("leads"))).assume_clauses()
+    now.run.claim("The node uses the latest configuration in its log.", uses_the_latest(w))
+
+
+def one_call(make: Call, leads: bool, nodes: int) -> None:
+    """One path of a call."""
+    scene = SceneWithMembers(nodes, leads)
+    w = scene.assume_invariant()
+    now.run.show("state", lambda: describe(w))
+    judge = JudgeOfMembers(scene)
+    if now.is_symbolic:
+        now.path.frame = Changing(judge)
+    try:
+        make(w, judge)
+    except Undecided:
+        now.run.settle()  # code that has outgrown a summary may have broken a claim before
+        raise
+    judge.finish()
+
+
+_AT_A_NODE: dict[str, Call] = {f.__name__: f for f in (change_members, ready, out_of_turn)}
+_CONTRACTS = contracts.encoding, contracts.batches, contracts.members, contracts.quorums
+_WITHOUT_A_CALL: dict[str, Body] = {
+    f.__name__: f for f in (*_CONTRACTS, configurations, latest_members, start)
+}
+SUFFIX = ", with changes"
+"""It ends the name of each obligation that fixed members do not have."""
+
+
+def _bodies(kind: str) -> dict[str, Body]:
+    if kind in _WITHOUT_A_CALL:
+        return {kind + SUFFIX: _WITHOUT_A_CALL[kind]}
+    calls = {kind: _AT_A_NODE[kind]} if kind in _AT_A_NODE else obligations.calls_of(kind)
+    found: dict[str, Body] = {
+        f"{name}, {role}{SUFFIX}": partial(one_call, make, leads)
+        for name, make in calls.items()
+        for role, leads in (("not leading", False), ("leading", True))
+    }
+    return found or obligations.bodies(kind)
+
+
+def subject(nodes: int) -> Subject:
+    """The proof of `impl/raft` with changes of members among so many ids."""
+    ids = nodes or DEFAULT_IDS
+    return replace(obligations.subject(ids, SCOPE, _bodies), changing_ids=ids)
+
+
+def whole() -> Subject:
+    """The proof for any number of fixed members, and then that for changes among a few ids."""
+
+    def bodies(kind: str) -> dict[str, Body]:
+        return obligations.bodies(kind) or _bodies(kind)
+
+    both = obligations.subject(ANY_SIZE, SCOPE, bodies)
+    fixed = [each for each in both.obligations if not each.name.endswith(SUFFIX)]
+    changing = [each for each in subject(DEFAULT_IDS).obligations if each.name.endswith(SUFFIX)]
+    return replace(both, obligations=fixed + changing, changing_ids=DEFAULT_IDS)

@@ -1,0 +1,329 @@
+"""What stands for `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
+
+Real tuples of ids would give a path for each configuration, and three ids have 3,584 of them.
+"""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass
+from functools import reduce
+from itertools import combinations
+from types import BuiltinMethodType, FunctionType
+from typing import Any, cast
+
+from conformance.raft.proof.members.encoding import (
+    Encoding,
+    Flags,
+    Groups,
+    are_equal,
+    is_marked,
+    rest_of,
+)
+from impl.raft import members, removal
+from impl.raft.members import MARK, Members
+from impl.raft.quorum import Voters
+from model_check.symbolic.code import hooks
+from model_check.symbolic.shapes.ids import any_ids
+from model_check.symbolic.values import terms
+from model_check.symbolic.values.choices import resolve, type_of
+from model_check.symbolic.values.groups import Group, rises
+from model_check.symbolic.values.lists import holds_item, is_open, items_of
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.summaries import Summaries
+from model_check.symbolic.values.tables import elements_of, entries_of
+from model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, least, not_
+
+# --- Quorums, as formulas
+
+
+def flags_of(ids: Sequence[int], nodes: Collection[int]) -> Flags:
+    """Which of the ids are among some nodes."""
+    if not now.is_symbolic:
+        return tuple(n in nodes for n in ids)
+    cases = elements_of(nodes)
+    return tuple(any_of(*[all_of(c, _is(ids, n, x)) for c, x in cases]) for n in ids)
+
+
+def _is(ids: Sequence[int], n: int, other: int) -> bool:
+    return n is other if any(other is each for each in ids) else n == other
+
+
+def _is_majority(nodes: Flags, of: Flags) -> bool:
+    return 2 * sum(map(all_of, nodes, of)) > sum(of)
+
+
+def is_quorum(groups: Groups, nodes: Flags) -> bool:
+    """Whether they are a majority of the voters, and of the old voters if there are any."""
+    of_old = implies(any_of(*groups.old_voters), _is_majority(nodes, groups.old_voters))
+    return all_of(_is_majority(nodes, groups.voters), of_old)
+
+
+def is_veto(groups: Groups, nodes: Flags) -> bool:
+    """Whether they are a majority of the voters, or of the old voters."""
+    return any_of(_is_majority(nodes, groups.voters), _is_majority(nodes, groups.old_voters))
+
+
+def deciding(groups: Groups) -> Flags:
+    """The voters and the old voters."""
+    return tuple(map(any_of, groups.voters, groups.old_voters))
+
+
+def reached_by_quorum(groups: Groups, values: Sequence[int]) -> int:
+    """The highest number that a quorum has reached, given that of each id."""
+    found = reduce(least, values)
+    for value in values:
+        is_reached = is_quorum(groups, tuple(other >= value for other in values))
+        found = ite(all_of(is_reached, value > found), value, found)
+    return found
+
+
+# --- The objects. Each is the rank of a string with its groups, so lists and joins can hold it.
+
+
+def summaries() -> OfMembers:
+    """Those of the present path."""
+    return cast("OfMembers", now.path.summaries)
+
+
+def _encoding() -> Encoding:
+    return summaries().encoding
+
+
+def _groups(term: Term) -> Groups:
+    return _encoding().groups(cast("bytes", term))
+
+
+def _group(flags: Flags, is_rising: bool = True) -> Group:
+    return Group(list(zip(flags, _encoding().ids, strict=True)), is_rising)
+
+
+def _itself(rank: object) -> object:
+    return rank
+
+
+def string_in(term: Term) -> bytes:
+    """The marked string whose rank an object is."""
+    return cast("bytes", terms.make(terms.Bytes, _itself, term))
+
+
+@dataclass
+class _Bound(hooks.Trusted):
+    """A method of the code, with a summary as its `self`."""
+
+    function: FunctionType
+    thing: object
+
+    def __call__(self, *given: object, **named: object) -> object:
+        return hooks.callee(self.function)(self.thing, *given, **named)
+
+
+def own_attribute(
+    cls: type, thing: object, name: str, otherwise: Callable[[str], object]
+) -> object:
+    """A method or a property of a class, for the summary of one of its objects."""
+    found = None if name.startswith("__") else vars(cls).get(name)
+    if isinstance(found, property):
+        return hooks.callee(found.fget)(thing)
+    return _Bound(found, thing) if isinstance(found, FunctionType) else otherwise(name)
+
+
+class AnyMembers(Term):
+    """Stands for `Members` whose groups are sorted. Other methods than these run as they are."""
+
+    __slots__ = ()
+    stands_for = Members
+    __dataclass_fields__ = Members.__dataclass_fields__
+
+    @classmethod
+    def of(cls, data: object) -> Members:
+        """The configuration in a marked string."""
+        return cast("Members", terms.make(cls, _itself, data))
+
+    def __getattr__(self, name: str) -> Any:
+        if name in (*Groups._fields, "nodes"):
+            return _group(getattr(_groups(self), name))
+        return own_attribute(Members, self, name, super().__getattr__)
+
+    def encode(self) -> bytes:
+        """The command of an entry."""
+        return _encoding().encoded(string_in(self))
+
+
+class AnyVoters(Term):
+    """Stands for `Voters`. Its methods are those of that class."""
+
+    __slots__ = ()
+    stands_for = Voters
+
+    @classmethod
+    def of(cls, held: object) -> Voters:
+        """The quorums of a configuration."""
+        return cast("Voters", terms.make(cls, _itself, held))
+
+    @property
+    def nodes(self) -> Group:
+        """In an order that the proof does not know."""
+        return _group(deciding(_groups(self)), is_rising=False)
+
+    @property
+    def majority(self) -> int:
+        """Of the voters."""
+        return sum(_groups(self).voters) // 2 + 1
+
+    def is_quorum(self, nodes: Collection[int]) -> bool:
+        """For a set or a list."""
+        return is_quorum(_groups(self), _supporters(nodes))
+
+    def is_veto(self, nodes: Collection[int]) -> bool:
+        """For a set or a list."""
+        return is_veto(_groups(self), _supporters(nodes))
+
+    def reached_by_quorum(self, reached: Mapping[int, int]) -> int:
+        """For a dict with a number for each voter."""
+        ids, groups = _encoding().ids, _groups(self)
+        _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
+        has_all = all_of(*map(implies, deciding(groups), flags_of(ids, reached)))
+        now.run.claim("A count has a number for each voter.", has_all)
+        values = [0] * len(ids)
+        for key, (present, value) in entries_of(reached):
+            for place, n in enumerate(ids):
+                values[place] = ite(all_of(present, _is(ids, n, key)), value, values[place])
+        return reached_by_quorum(groups, values)
+
+
+terms.KINDS.update({AnyMembers: AnyMembers, AnyVoters: AnyVoters})
+
+
+def count_alike(voters: Voters, members: Members | bytes) -> bool:
+    """Whether `Voters` have the quorums of a configuration."""
+    groups = _encoding().groups
+    return are_equal(groups(cast("bytes", voters))[:2], groups(members)[:2])
+
+
+def _demand(holds: bool, wanted: str) -> None:
+    if not holds:
+        raise Undecided(f"the model of members needs {wanted} here")
+
+
+def _are_ids(nodes: Collection[int]) -> bool:
+    ids = _encoding().ids
+    return all_of(*[implies(present, holds_item(ids, n)) for present, n in elements_of(nodes)])
+
+
+def _supporters(nodes: Collection[int]) -> Flags:
+    ids, kind = _encoding().ids, type_of(nodes)
+    is_short = kind is list and len(nodes) <= len(ids)
+    _demand((kind is set or is_short) and _are_ids(nodes), "a set or a short list of ids")
+    return flags_of(ids, nodes)
+
+
+def _members(
+    voters: tuple[int, ...],
+    old_voters: tuple[int, ...] = (),
+    learners: tuple[int, ...] = (),
+    next_voters: tuple[int, ...] = (),
+) -> Members:
+    encoding, given = _encoding(), [*map(resolve, (voters, old_voters, learners, next_voters))]
+    for group in given:
+        _demand(type_of(group) is tuple and all_of(rises(group), _are_ids(group)), "sorted ids")
+    groups = Groups(*[flags_of(encoding.ids, group) for group in given])
+    first = encoding.groups(encoding.first).voters
+    if all(map(operator.is_, groups.voters, first)) and any_of(*sum(groups[1:], ())) is False:
+        return AnyMembers.of(encoding.first)  # without a new input, so all paths share a template
+    _demand(any_of(*groups.voters), "a voter")
+    return AnyMembers.of(encoding.with_groups(groups))
+
+
+def _voters(voters: tuple[int, ...], old_voters: tuple[int, ...] = ()) -> Voters:
+    return AnyVoters.of(_members(voters, old_voters))
+
+
+def _string(data: bytes) -> bytes:
+    _demand(type_of(data) is bytes, "bytes")
+    return resolve(data)
+
+
+def _members_in(data: bytes) -> Members | None:
+    data = _string(data)
+    return AnyMembers.of(data) if is_marked(data) else None
+
+
+def _has_members(commands: list[bytes]) -> bool:
+    _demand(type_of(commands) is list and bool(commands), "a list with a command")
+    if not is_open(commands):
+        return any_of(*[is_marked(_string(command)) for command in commands])
+    items = items_of(commands)
+    found = now.run.first(0, items.size - 1, lambda i: is_marked(_string(items.read(i))))
+    return found is not None and bool(is_marked(_string(items.read(found))))
+
+
+class _Match(terms.Opaque):
+    """The code may only test it."""
+
+    __slots__ = ()
+
+    def __bool__(self) -> bool:
+        return True
+
+
+class OfMembers(Summaries):
+    """The summaries of a path on which the members may change."""
+
+    orders_bytes = True
+
+    def __init__(self, encoding: Encoding) -> None:
+        self.encoding = encoding
+        self.functions: dict[int, Callable[..., Any]] = {
+            id(Members): _members,
+            id(AnyMembers): _members,  # for `dataclasses.replace`
+            id(Voters): _voters,
+            id(members.members_in): _members_in,
+            id(members.without_members): lambda data: rest_of(_string(data)),
+            id(members.has_members): _has_members,
+        }
+
+    def instead_of(self, function: object) -> Callable[..., Any] | None:
+        """A method of a pattern is made anew for each use, so it has no lasting id."""
+        if isinstance(function, BuiltinMethodType) and function == members._ENCODED.match:
+            return lambda data: _Match() if is_marked(_string(data)) else None
+        return self.functions.get(id(function))
+
+    def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
+        """Only marked strings sort after the mark. The contexts of a removal are never symbolic."""
+        if constant == MARK:
+            return cast("bool", ite(is_marked(data), relation(1, 0), relation(0, 1)))
+        if constant in removal.CONTEXTS and relation in (operator.eq, operator.ne):
+            return relation is operator.ne
+        return super().compare(relation, data, constant)
+
+    def concatenate(self, left: bytes, right: bytes) -> bytes:
+        """The data of a snapshot."""
+        right = _string(right)
+        fits = all_of(is_marked(left), rest_of(left) == b"", not_(is_marked(right)))
+        _demand(fits, "a configuration and a state")
+        return self.encoding.encoded(left, right)
+
+    def plain(self, rank: int, value: Callable[[Any], Any]) -> bytes | None:
+        """A real configuration."""
+        return self.encoding.plain(rank, value)
+
+
+def any_encoding(nodes: int) -> Encoding:
+    """Choose the ids, the own one first, and the first members. The path gets its summaries."""
+    _, *peers = ids = any_ids("node", nodes, lowest=1)
+    for low, high in combinations(peers, 2):
+        now.run.define(low < high)
+    encoding = Encoding(ids)
+    if now.is_symbolic:
+        now.path.summaries = OfMembers(encoding)
+        now.path.search.reserved = b""
+        now.run.approximate()  # the length of a configuration has no model
+    return encoding
+
+
+def decoded(data: bytes) -> Members:
+    """The members in a marked string."""
+    return AnyMembers.of(data) if now.is_symbolic else cast("Members", members.members_in(data))

@@ -1,0 +1,40 @@
+"""The last index that passes a test, as a term. Unlike a search, it does not fork.
+
+Such an index always exists, so its definition is true on every path and on every way of a join.
+The name of its variable says what it stands for. So paths share it, and what Z3 has learnt of it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import cast
+
+from model_check.symbolic.paths.universals import Definition, Universal
+from model_check.symbolic.values import terms
+from model_check.symbolic.values.run import now
+from model_check.symbolic.values.signals import Undecided
+from model_check.symbolic.values.terms import INDEX, all_of, any_of, at, implies, key_of, not_
+
+_definitions: dict[object, Definition] = {}
+
+
+def last_where(low: int, high: int, test: Callable[[int], bool]) -> int:
+    """The last index after `low` and up to `high` that passes a test. Without one, it is `low`."""
+    if not now.is_symbolic:
+        back = now.run.first(0, high - low - 1, lambda i: test(high - i))
+        return low if back is None else high - back
+    if any(getattr(end, "has_index", False) for end in (low, high)):
+        raise Undecided("a search for each item of a list of any length has no model")
+    path = now.path
+    passes, shifts = path.at_any_index(test)
+    if passes is False or (high <= low) is True:
+        return low
+    key = key_of(low), key_of(high), key_of(passes)
+    if key not in _definitions:
+        found = cast("int", terms.variable(terms.Int, f"<last {len(_definitions)}>"))
+        is_one = any_of(found == low, all_of(low < found, found <= high, at(passes, found)))
+        no_later = implies(all_of(found < INDEX, high >= INDEX), not_(passes))
+        fact = all_of(is_one, at(no_later, high))
+        _definitions[key] = Definition(found, fact, Universal(no_later, shifts, low, high))
+    definition = path.definitions[key] = _definitions[key]
+    return definition.index

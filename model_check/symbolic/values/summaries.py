@@ -1,0 +1,33 @@
+"""Summaries: what one obligation uses in the place of code that another one checks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from model_check.symbolic.values.signals import Undecided
+
+_NO_CONTENT = "the content of a symbolic byte string has no model"
+
+
+class Summaries:
+    """Those of a path. This class has none; a subclass may also give byte strings a content."""
+
+    orders_bytes = False
+    """Whether the order of byte strings has a meaning, so that `max` must be exact."""
+
+    def instead_of(self, function: object) -> Callable[..., Any] | None:
+        """What to call in the place of a function or a class. None if it runs as it is."""
+        return None
+
+    def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
+        """Compare a symbolic byte string with a plain one."""
+        raise Undecided(_NO_CONTENT)
+
+    def concatenate(self, left: bytes, right: bytes) -> bytes:
+        """`left + right`."""
+        raise Undecided("`+` of a symbolic bytes has no model")
+
+    def plain(self, rank: int, value: Callable[[Any], Any]) -> bytes | None:
+        """A byte string with the content that a solution gives to a rank. None if any will do."""
+        return None

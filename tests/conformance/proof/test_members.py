@@ -1,0 +1,140 @@
+"""The proof with changes of members: what it proves, and which mistakes it refutes."""
+
+from dataclasses import replace
+
+import pytest
+
+from conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
+from conformance.raft.proof.members.obligations import SUFFIX
+from ionian.cli.main import run
+from ionian.report.code_proof import CodeProofResult
+from tests.conformance.proof.editing import Edit, edited, prove_calls
+from tests.conformance.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
+from tests.conformance.rule_mutants import BREAKING_RULES
+from tests.conformance.strain_mutants import LAX
+
+
+def refuted(call):
+    """The sentence of the claim that fails by default. The report's Python must fail, too."""
+    proof = prove_calls("raft", call + SUFFIX, nodes=DEFAULT_NODES)
+    assert proof.verdict == "refuted", str(CodeProofResult(proof))
+    with pytest.raises(AssertionError, match="This claim fails"):
+        exec(reproduction(proof), {})
+    return proof.refuted.counterexample.claim.sentence
+
+
+def test_paxos_has_no_such_proof(capsys):
+    assert run(["prove", "impl", "paxos", "--members"]) == 2
+    assert "the members of paxos never change" in capsys.readouterr().err
+
+
+def test_the_default_has_each_call_with_fixed_members_and_with_changes():
+    default, fixed, changing = (
+        {each.name for each in subject_of("raft", *how).obligations}
+        for how in ([DEFAULT_NODES], [3], [3, True])
+    )
+    assert default == fixed | changing
+    assert {name + SUFFIX for name in fixed if "leading" in name} < changing
+
+
+@pytest.mark.slow
+def test_the_verdict_names_the_number_of_ids():
+    proof = prove_calls("raft", "interface", "batches" + SUFFIX, nodes=DEFAULT_NODES)
+    text = " ".join(str(CodeProofResult(proof)).split())
+    assert "for any number of fixed members and for changes of members among 3 ids" in text
+    assert "not covered: changes among more ids" in text
+    proof.subject = replace(subject_of("raft", 4, True), obligations=proof.subject.obligations)
+    assert "durable-raft, for changes of members among 4 ids" in str(CodeProofResult(proof))
+
+
+@pytest.mark.slow
+def test_a_tick_that_reads_a_half_written_storage_is_refuted():
+    """As 0.3.0 had it: the method has another parameter than its summary."""
+    guard = "if self.snapshot is not None:\n            return  # the caller"
+    asks = "return self.configurations.forget_compacted(self._storage)  #"
+    reads = """gone = bisect_left(self._indexes, storage.first_index()) - 1
+        snapshot = storage.snapshot() if gone > 0 else None
+        if snapshot is None:
+            return"""
+    module = "raft.configurations"
+    with edited(
+        Edit("raft.log", guard, asks),
+        Edit(module, "forget_compacted(self, snapshot", "forget_compacted(self, storage"),
+        Edit(module, "gone = self.replaced_by(snapshot.last_index)", reads),
+    ):
+        assert "being written" in refuted("tick, not leading")
+
+
+PLANTED = {m.name: m for m in (*MEMBERS_AND_LEASES, *UNFINISHED_WORK, *BREAKING_RULES, *LAX)}
+
+
+@pytest.mark.slow
+def test_a_start_that_asks_twice_for_the_snapshot_is_refuted():
+    with PLANTED["a start asks for the snapshot twice"].in_place():
+        assert "configuration" in refuted("start")
+
+
+IN_SUMMARIZED_CODE = [
+    ("encoding", "members", "_ids(found[2]), _ids(found[3])", "_ids(found[3]), _ids(found[2])"),
+    ("batches", "members", "match, commands)", "match, commands[1:])"),
+    ("members", "members", "*self.old_voters, *self.learners", "*self.learners"),
+    ("quorums", "quorum", "return min(index, self._old", "return max(index, self._old"),
+    ("configurations", "configurations", "if index <= self.index", "if index < self.index"),
+]
+ELSEWHERE = [
+    ("configurations", "configurations", "first_index + position", "first_index + position + 1"),
+    ("configurations", "configurations", "del self._members[:gone]", "pass"),
+    ("configurations", "configurations", "self._indexes[:2]", "self._indexes[:1]"),
+    ("configurations", "configurations", ", self.latest.old_voters)", ")"),
+    ("start", "configurations", "range(start, last + 1,", "range(start, last,"),
+    ("start", "configurations", "first + _READ_AT_ONCE - 1", "first + _READ_AT_ONCE - 2"),
+    ("change_members, leading", "membership", "is_joint or not is_committed(node)", "is_joint"),
+    ("change_members, leading", "membership", "if is_joint or not", "if not"),
+    ("change_members, leading", "membership", "goal.voters == old_voters", "not has_new_voters"),
+    ("ready, not leading", "membership", "at(committed.last_index)", "latest"),
+    ("read, leading", "reads", "node.voters.nodes ==", "node.members.voters =="),
+    ("AppendEntries, leading", "log", "max(entries.commands) >", "entries.commands[0] >"),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("call", "module", "old", "new"),
+    [*IN_SUMMARIZED_CODE, *[pytest.param(*case, marks=pytest.mark.long) for case in ELSEWHERE]],
+)
+def test_a_wrong_edit_is_refuted(call, module, old, new):
+    with edited(Edit(f"raft.{module}", old, new)):
+        assert refuted(call)
+
+
+CAUGHT_BY = {
+    "quorums": ["old voters do not count for a commit"],
+    "tick, not leading": ["a tick reads the storage while a snapshot is written"],
+    "compact, not leading": ["a snapshot has the latest configuration"],
+    "advance, leading": [
+        "the only voter commits alone, although an entry adds voters",
+        "old voters do not count for a read",
+    ],
+    "advance, not leading": ["old voters do not count in an election"],
+    "InstallSnapshot, leading": [
+        "a deleted configuration outlives a snapshot from before the first change",
+        "a deleted configuration outlives a snapshot that ends before it",
+    ],
+    "ready, leading": [
+        "all voters change in one entry",
+        "a joint configuration is followed by another one",
+        "a new leader leaves a joint configuration before it is committed",
+        "a second learner is promoted before the first promotion is committed",
+    ],
+    "AppendEntries, leading": ["a deleted configuration stays in use"],
+}
+
+
+@pytest.mark.long
+@pytest.mark.planted
+@pytest.mark.parametrize(
+    ("call", "name"), [(call, name) for call, names in CAUGHT_BY.items() for name in names]
+)
+def test_a_planted_mistake_is_refuted(call, name):
+    with PLANTED[name].in_place():
+        assert refuted(call)
