@@ -143,7 +143,9 @@ def _with_shorter(name: str, again: Callable[..., Replayed], found: Replayed) ->
     """The same failure, with fewer values of an input that is a function."""
     for index in sorted(found.run.used.get(name, ()), reverse=True):
         shorter = {i: value for i, value in found.run.used.get(name, {}).items() if i != index}
-        if shorter and (other := again(found.run.used | {name: shorter})).broken == found.broken:
+        other = again(found.run.used | {name: shorter}) if shorter else found
+        is_no_longer = len(str(other.run.lines)) <= len(str(found.run.lines))
+        if other.broken == found.broken and is_no_longer:
             found = other
     return found
 

@@ -87,7 +87,6 @@ ELSEWHERE = [
     ("configurations", "configurations", "self._indexes[:2]", "self._indexes[:1]"),
     ("configurations", "configurations", ", self.latest.old_voters)", ")"),
     ("start", "configurations", "range(start, last + 1,", "range(start, last,"),
-    ("start", "configurations", "first + _READ_AT_ONCE - 1", "first + _READ_AT_ONCE - 2"),
     ("change_members, leading", "membership", "is_joint or not is_committed(node)", "is_joint"),
     ("change_members, leading", "membership", "if is_joint or not", "if not"),
     ("change_members, leading", "membership", "goal.voters == old_voters", "not has_new_voters"),
@@ -105,6 +104,13 @@ ELSEWHERE = [
 def test_a_wrong_edit_is_refuted(call, module, old, new):
     with edited(Edit(f"raft.{module}", old, new)):
         assert refuted(call)
+
+
+@pytest.mark.long
+def test_a_mistake_that_needs_a_long_log_is_open():
+    with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
+        (doubt,) = prove_calls("raft", "start" + SUFFIX, nodes=DEFAULT_NODES).doubts
+    assert "finds each configuration in its storage" in doubt.reason
 
 
 CAUGHT_BY = {
