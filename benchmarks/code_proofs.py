@@ -117,7 +117,7 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     targets = target("Raft: under 2 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 2e9)])
     if before is not None:
         targets += _ratio("Raft with 3 nodes, beside d62713c0", 1 / 5, three, before)
-        targets += _ratio("Raft with any number of nodes, beside d62713c0", 1, raft, before)
+        targets += _ratio("Raft by default, beside d62713c0", 1, raft, before)
     for function, run in again.items():
         targets += _ratio(f"after a change to {function}, beside the whole proof", 1 / 5, run, raft)
     print_targets(targets)
