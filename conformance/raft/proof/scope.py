@@ -138,7 +138,7 @@ SCOPE = Scope(
         Limit(
             "the runtime",
             "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",
-            "Entries.__eq__*",
         ),
+        Limit("== and repr of Entries", "No node uses them.", "Entries.__eq__*"),
     ),
 )

@@ -64,7 +64,7 @@ class SceneWithMembers(Scene):
 
     def _any_cluster(self, nodes: int) -> Config:
         self.encoding = any_encoding(nodes)
-        self.me, *self.peers = self.voters = self.encoding.ids
+        self.me, *self.peers = self.voters = tuple(self.encoding.ids)
         if now.is_symbolic:
             summaries().functions[id(Configurations)] = new_configurations
         self.fields = fields.Fields(self.voters, self.peers)
@@ -119,7 +119,7 @@ class SceneWithMembers(Scene):
         for chosen in product((True, False), repeat=len(stay)):
             when = all_of(*[c if yes else not_(c) for c, yes in zip(stay, chosen, strict=True)])
             some = list(compress(self._all, chosen))
-            options.append((when, cast("list[Progress]", List(some)) if now.is_symbolic else some))
+            options.append((when, _as_list(some)))
         node.followers = self._some = choice(options)
         node.progress = dict_of([(p.id, (stays, p)) for stays, p in pairs])
 
@@ -130,7 +130,7 @@ class SceneWithMembers(Scene):
         found = node.followers
         lists: list[Any] = [each for _, each in cases_of(found)]
         is_first = now.is_symbolic and found is self._some and not any(x.has_changed for x in lists)
-        node.followers = cast("Any", List(self._all)) if is_first else resolve(found)
+        node.followers = _as_list(self._all) if is_first else resolve(found)
         try:
             yield
         finally:
@@ -166,6 +166,10 @@ class SceneWithMembers(Scene):
         """With each Progress that the node may have."""
         with self.with_each_follower():
             return super().shaped()
+
+
+def _as_list(followers: list[Progress]) -> list[Progress]:
+    return cast("list[Progress]", List([*followers])) if now.is_symbolic else followers
 
 
 class _Any(OneOf):

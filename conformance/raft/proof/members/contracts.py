@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations, compress, product
+from typing import cast
 
 from conformance.raft.proof.members import summaries
 from conformance.raft.proof.members.encoding import Flags, Groups, are_equal, is_marked
@@ -97,7 +98,7 @@ def _any_supporters(ids: Sequence[int]) -> Iterator[Collection[int]]:
     yield SetOf(ids).any("supporters")
     listed = [Among(ids).any("supporter") for _ in ids]
     for count in range(len(ids) + 1):
-        yield List(listed[:count]) if now.is_symbolic else listed[:count]
+        yield cast("list[int]", List([*listed[:count]])) if now.is_symbolic else listed[:count]
 
 
 def batches(nodes: int) -> None:

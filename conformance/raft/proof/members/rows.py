@@ -179,21 +179,15 @@ class AnyConfigurations(hooks.Trusted):
     __bool__ = __eq__ = __hash__ = __repr__ = _refuse
 
     def __getattr__(self, name: str) -> object:
-        if name.startswith("__"):
-            raise AttributeError(name)
+        if name in ("_indexes", "_members"):
+            return Opaque()
         if name == "index":
             return rows_in(self).last
         if name == "latest":
             return getattr(self, _FIELD)[-1]
         if is_summarized(name):
             return getattr(Methods(self), name)
-        return own_attribute(Configurations, self, name, _list)
-
-
-def _list(name: str) -> Opaque:
-    if name not in ("_indexes", "_members"):
-        raise Undecided(f"`.{name}` of Configurations has no model")
-    return Opaque()
+        return own_attribute(Configurations, self, name)
 
 
 def new_configurations(first_voters: tuple[int, ...]) -> AnyConfigurations:

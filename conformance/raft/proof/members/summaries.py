@@ -120,14 +120,16 @@ class _Bound(hooks.Trusted):
         return hooks.callee(self.function)(self.thing, *given, **named)
 
 
-def own_attribute(
-    cls: type, thing: object, name: str, otherwise: Callable[[str], object]
-) -> object:
+def own_attribute(cls: type, thing: object, name: str) -> object:
     """A method or a property of a class, for the summary of one of its objects."""
-    found = None if name.startswith("__") else vars(cls).get(name)
+    if name.startswith("__"):  # Python and libraries probe for these
+        raise AttributeError(name)
+    found = vars(cls).get(name)
     if isinstance(found, property):
         return hooks.callee(found.fget)(thing)
-    return _Bound(found, thing) if isinstance(found, FunctionType) else otherwise(name)
+    if not isinstance(found, FunctionType):
+        raise Undecided(f"`.{name}` of {cls.__name__} has no model")
+    return _Bound(found, thing)
 
 
 class AnyMembers(Term):
@@ -145,7 +147,7 @@ class AnyMembers(Term):
     def __getattr__(self, name: str) -> Any:
         if name in (*Groups._fields, "nodes"):
             return _group(getattr(_groups(self), name))
-        return own_attribute(Members, self, name, super().__getattr__)
+        return own_attribute(Members, self, name)
 
     def encode(self) -> bytes:
         """The command of an entry."""
