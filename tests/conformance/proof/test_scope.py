@@ -15,6 +15,7 @@ import pytest
 
 import impl.raft
 from conformance.proof_page import PAGE, PAXOS, RAFT, renewed
+from conformance.raft.proof.scope import SCOPE as FIXED
 from conformance.raft.proof.scope import is_covered, is_excluded
 from impl.paxos import Acceptor, AcceptorState, Nack
 from impl.raft import Config, Raft, Ready
@@ -29,11 +30,12 @@ def test_the_manual_has_the_scopes():
     assert renewed(page) == page, "run `python -m conformance.proof_page`"
 
 
-@pytest.mark.parametrize("scope", [RAFT, PAXOS], ids=["raft", "paxos"])
+@pytest.mark.parametrize("scope", [RAFT, FIXED, PAXOS], ids=["raft", "fixed", "paxos"])
 def test_a_scope_names_exactly_the_interface(scope):
     assert scope.unknown_parts() == {}
     parts = [part for part, _ in interface_of(scope.package)]
-    assert [name for name in scope.names if not any(fnmatchcase(p, name) for p in parts)] == []
+    patterns = [name for name in scope.names if name not in parts]
+    assert [name for name in patterns if not any(fnmatchcase(p, name) for p in parts)] == []
 
 
 def _new(self, force=False):

@@ -43,8 +43,7 @@ SCOPE = replace(
         "configurations": "",
         "latest_members": "",
         "change_members": """Raft.change_members Raft.change_members(learners)
-            Raft.change_members(voters:Iterable[int])
-            Raft.change_members(learners:Iterable[int])""",
+            Raft.change_members(voters:Iterable[int])""",
         **fixed.SCOPE.proved,
     },
     assumptions=_with(
