@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import ast
-import copy
 from typing import TYPE_CHECKING
 
 from spec.language import ir
 from spec.language.edge.capping import capped
 from spec.language.environment import Environment
 from spec.language.live.functions import Definition
+from spec.language.results import PAIRS, mapped_by, side_of
 from spec.language.signatures import annotation_of, check_signature, parameter_type
-from spec.language.source import Source, docstring, without_docstring
+from spec.language.source import docstring
 from spec.language.statements import BodyParser
 from spec.language.types import (
     BOOL,
@@ -69,7 +69,7 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
     """The IR of a property of whole runs."""
     source, tree, kind = method.source, method.tree, method.kind
     check_signature(source, tree)
-    is_pair = kind in ("leads_to", "progress")
+    is_pair = kind in PAIRS
     wanted = "tuple[bool, bool]" if is_pair else "bool"
     if tree.returns is not None and ast.unparse(tree.returns) != wanted:
         source.error(
@@ -96,8 +96,8 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
                 statements, BOOL, tree, is_tested=True
             )
 
-    premise = condition(_side(source, tree, 0)) if is_pair else None
-    body = condition(tree.body if premise is None else _side(source, tree, 1))
+    premise = condition(side_of(method, 0)) if is_pair else None
+    body = condition(tree.body if premise is None else side_of(method, 1))
     return ir.Property(
         tree.name,
         kind,
@@ -109,22 +109,6 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
         tuple(parameters),
         premise and capped(premise, *parameters),
     )
-
-
-def _side(source: Source, tree: ast.FunctionDef, side: int) -> list[ast.stmt]:
-    """The body of a `@leads_to`, changed to return only one of its two conditions."""
-    changed = copy.deepcopy(tree)
-    for node in ast.walk(changed):
-        match node:
-            case ast.Return(value=ast.Tuple(elts=[_, _] as pair)):
-                node.value = pair[side]
-            case ast.Return():
-                source.error(
-                    node,
-                    f"`{tree.name}` does not return two conditions",
-                    "write `return p, q`: whenever p is true, q is true then or later",
-                )
-    return changed.body
 
 
 def _topic(method: Definition) -> str:
@@ -163,22 +147,10 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
         )
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parser = BodyParser(source, definitions, env)
-    statement, *more = without_docstring(tree.body) or tree.body
-    call = statement.value if isinstance(statement, ast.Return) and not more else None
-    if not (
-        isinstance(call, ast.Call)
-        and source.value_of(call.func) == getattr(target, "state_of", None)
-        and not call.args
-    ):
-        source.error(
-            statement,
-            f"a refinement mapping is one line that returns a state of {abstract}",
-            f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}",
-        )
-    given = {k.arg: k.value for k in call.keywords if k.arg}
     # A mapping need not know the optional parts of the abstract protocol.
     target = target._without_parts()  # type: ignore[attr-defined]  # it is a protocol
     wanted = {v.name: v.type for v in target.ir.variables}
+    call, given = mapped_by(method, wanted)
     if set(given) != set(wanted):
         source.error(
             call,

@@ -18,6 +18,7 @@ from spec.language.live.functions import Definition, name_after_super
 from spec.language.live.marks import MARKED_HELPERS
 from spec.language.narrowing import Known, after, shown, unless_read
 from spec.language.operators import REFERENCE, map_form
+from spec.language.results import PAIRS, side_of, variable_of
 from spec.language.signatures import annotation_of, check_signature, parameter_type
 from spec.language.source import without_docstring
 from spec.language.types import (
@@ -221,11 +222,37 @@ class BodyParser(ExpressionParser):
         if method.kind in ("action", "init"):
             instead = "call it on a line of its own, in an action"
             self.source.error(node, f"`{func.attr}` returns no value", instead)
-        if method.kind in ("leads_to", "progress", "refines", "lane"):
+        if method.kind in (*PAIRS, "refines", "lane"):
             found = f"`{func.attr}` is marked @{method.kind}, so its result is not a condition"
-            self.source.error(node, found, "move the shared part to a method without a decorator")
-        parser, named = self._enter(method, node)
-        body = parser.value_body(method.tree.body, BOOL, method.tree, is_tested=True)
+            instead = {
+                "lane": "move the shared part to a method without a decorator",
+                "refines": f"name one of its variables, as in {ast.unparse(node)}.x",
+            }
+            pair = f"take {ast.unparse(node)}[0] for its start, or [1] for its goal"
+            self.source.error(node, found, instead.get(method.kind, pair))
+        return self._inherited_condition(method, node, method.tree.body)
+
+    def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
+        """The IR of an expression, which may be a part of an inherited result (`results.py`)."""
+        call = node.value if isinstance(node, ast.Subscript | ast.Attribute) else None
+        if not (isinstance(call, ast.Call) and name_after_super(call)):
+            return super().parse(node, expected)
+        method = inherited_method(self.definitions.members, self.source, self.env.method, call)
+        match node:
+            case ast.Subscript(slice=ast.Constant(value=int(0 | 1 as i))) if method.kind in PAIRS:
+                found = self._inherited_condition(method, call, side_of(method, i))
+            case ast.Attribute(attr=name) if method.kind == "refines":
+                value, type_ = variable_of(method, name, self.source.place(node))
+                found = self._enter(method, call)[0].kept(value, type_)
+            case _:
+                return super().parse(node, expected)
+        return found if expected is None else self.coerce(node, found, expected)
+
+    def _inherited_condition(
+        self, method: Definition, call: ast.Call, statements: list[ast.stmt]
+    ) -> ir.Expr:
+        parser, named = self._enter(method, call)
+        body = parser.value_body(statements, BOOL, method.tree, is_tested=True)
         for let in reversed(named):
             body = ir.LetIn(type=BOOL, name=let.name, value=let.value, body=body, place=let.place)
         return body

@@ -6,6 +6,8 @@ from model_check.behaviour.redefined import replaced_methods
 from model_check.behaviour.refusal import refusal
 from model_check.explore.check import check
 from model_check.explore.contract import Options
+from model_check.explore.refine import refine
+from model_check.progress.checking import check_progress
 from spec.language import SpecError, Step
 from tests.model_check.explore.native.differential import compare
 
@@ -134,3 +136,69 @@ class Stale(Base, variant=True):
 """
     with pytest.raises(SpecError, match="None"):
         load_spec(BASE + text)
+
+
+LIVE = """
+class Live(Base):
+    weakly_fair = ("hear",)
+
+    @KIND
+    def wakes(self, n: Node) -> tuple[bool, bool]:
+        return Call(n) in self.calls, n in self.awake
+
+class Other(Live, variant=True):
+    @KIND
+    def wakes(self, p: Node) -> tuple[bool, bool]:
+        BODY
+"""
+
+
+@pytest.mark.parametrize(
+    ("body", "verdict"),
+    [
+        ("return super().wakes(p)", "holds"),
+        ("start, goal = super().wakes(p); return start and self.last is None, goal", "holds"),
+        ("start, goal = super().wakes(p); return not start, goal", "violated"),
+        ("both = super().wakes(p); return both[0], all(both[1] for n in Node)", "holds"),
+        ("return True, super().wakes(p)[1]", "violated"),
+    ],
+)
+def test_a_pair_of_conditions(body, verdict, load_spec):
+    text = BASE + LIVE.replace("BODY", body)
+    spec = load_spec(text.replace("KIND", "leads_to")).Other
+    assert check(spec, properties=("wakes",)).verdict == verdict
+    spec = load_spec(text.replace("KIND", "progress()")).Other
+    assert check_progress(spec()).verdict == verdict
+
+
+MAPPED = """
+from spec.paxos import *
+
+class Other(Paxos, variant=True):
+    default_scope = Scope(acceptor=2, ballot=1, value=1)
+
+    @refines(Voting)
+    def voting(self) -> Voting:
+        BODY
+"""
+SILENT = "old = super().voting(); return Voting.state_of(votes=VOTES, max_bal=PROMISES)"
+
+
+@pytest.mark.parametrize(
+    ("votes", "promises", "verdict"),
+    [
+        ("Set({v for v in old.votes})", "Map({a: old.max_bal[a] for a in Acceptor})", "holds"),
+        ("old.votes", "Map({a: None for a in Acceptor})", "violated"),
+    ],
+)
+def test_a_changed_mapping(votes, promises, verdict, load_spec):
+    body = SILENT.replace("VOTES", votes).replace("PROMISES", promises)
+    spec = load_spec(MAPPED.replace("BODY", body))
+    assert refine(spec.Other(), spec.Voting).verdict == verdict
+
+
+def test_a_whole_mapping(load_spec):
+    spec = load_spec(MAPPED.replace("BODY", "return super().voting()"))
+    assert spec.Other.ir.refinements[0].assignments == spec.Paxos.ir.refinements[0].assignments
+    with pytest.raises(SpecError, match="Voting has no variable `vote`"):
+        load_spec(MAPPED.replace("BODY", SILENT.replace("VOTES", "old.vote")))
