@@ -10,7 +10,7 @@ from model_check.behaviour.wording import listed
 from spec.language import Protocol, ir
 from spec.language.edge.flow import continued, sort_of_sum
 from spec.language.edge.steps import explicit
-from spec.language.types import SortType, Type, is_ordered
+from spec.language.types import SortType, Type, closure, is_ordered
 
 
 def guard_follows_store(protocol: ir.ProtocolIR, action: ir.Action) -> bool:
@@ -45,7 +45,7 @@ def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Cav
     """
     stored = exceeding(spec, *(action for action in spec.actions if action.name in leaving))
     sorts = {s for name in stored if spec.variable(name).kind != "history" for s in stored[name]}
-    chosen = set[Type]().union(*map(_chosen_by_order, spec.actions))
+    chosen = set(_climbed_by_choice(spec))
     steps = (node for node in ir.walk_all(spec.actions) if isinstance(node, ir.Shift))
     rings = {step.type for step in steps if ir.wraps_around(step)}
     if names := sorted(map(str, sorts | (chosen - rings))):
@@ -53,8 +53,37 @@ def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Cav
         yield Caveat("skipped", what)
 
 
-def _chosen_by_order(action: ir.Action) -> set[Type]:
-    """The sorts in which an action may climb by choice: it compares an argument with the state."""
+def _climbed_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
+    """The sorts whose order matters, and of which a step may store an ever higher argument."""
+    compared = {action.name: _compared_by_order(action) for action in spec.actions}
+    anywhere = set[Type]().union(*compared.values())
+    for action in spec.actions:
+        written = [v for v in map(spec.variable, ir.written(action)) if v.kind != "history"]
+        values = anywhere.intersection(closure(v.value_type for v in written))
+        # A key mostly names the node that acts, unless this very step asks for its order.
+        keys = compared[action.name].intersection(key for v in written for key in v.keys)
+        free = (b.type for b in action.parameters if not _has_upper_bound(action, b))
+        yield from (values | keys).intersection(filter(is_ordered, free))
+
+
+def _has_upper_bound(action: ir.Action, argument: ir.Binder) -> bool:
+    """Whether a guard keeps an argument at or below a value that the state already has."""
+    guards = [s.condition for s in action.body if isinstance(s, ir.Require) and not s.rule]
+    while guards:
+        match guards.pop():
+            case ir.Junction(operator="and", operands=parts):
+                guards += parts
+            case ir.Member(element=ir.Name(name=argument.name), set=ir.Read()):
+                return True
+            case ir.Compare(operator="<" | "<=" | ">" | ">=" | "==") as test:
+                match test.ascending.left, test.ascending.right:
+                    case ir.Name(name=argument.name), ir.Read() | ir.Bound(sequence=ir.Read()):
+                        return True
+    return False
+
+
+def _compared_by_order(action: ir.Action) -> set[Type]:
+    """The types of which an action compares more than its own arguments, by order or by sums."""
     own = {binder.name for binder in action.parameters}
     compared: set[Type] = set()
     for test in ir.walk(action):
@@ -66,7 +95,7 @@ def _chosen_by_order(action: ir.Action) -> set[Type]:
                 compared |= {
                     p.type for p in held if not isinstance(p, ir.Name) or p.name not in own
                 }
-    return {binder.type for binder in action.parameters if is_ordered(binder.type)} & compared
+    return compared
 
 
 def growing_history(protocol: ir.ProtocolIR) -> dict[str, set[SortType]]:

@@ -38,7 +38,7 @@ from spec.language.protocol import Overgrown
 
 
 def unread_history(
-    protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement
+    protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement | ir.Expr
 ) -> tuple[str, ...]:
     """The history variables on which neither these properties and mappings depend, nor any other
     variable or guard.
@@ -65,15 +65,19 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
     """
     if not ignored:
         return protocol
-    cls, places = type(protocol), _updates(protocol.ir, ignored)
-    smaller = ir_without_history(protocol.ir, ignored)
+    derived = class_without_history(type(protocol), protocol.ir, ignored)
+    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+
+
+def class_without_history(
+    cls: type[Protocol], whole: ir.ProtocolIR, ignored: tuple[str, ...]
+) -> type[Protocol]:
+    """The class of `without_history`."""
+    places, smaller = _updates(whole, ignored), ir_without_history(whole, ignored)
     methods = [
         _methods(cls, owner, places) for owner in cls.__mro__ if owner not in Protocol.__mro__
     ]
-    derived: type[Protocol] = type(
-        cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller}
-    )
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return type(cls.__name__, (*methods, cls), {"__module__": cls.__module__, "ir": smaller})
 
 
 def ir_without_history(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> ir.ProtocolIR:

@@ -10,6 +10,7 @@ import itertools
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 import networkx as nx
@@ -31,11 +32,14 @@ from model_check.progress.runs import (
     instances,
     moves_from,
     neglected,
+    with_all_history,
     with_all_variables,
+    with_least_history,
 )
 from model_check.progress.soundness import refuse_foreign_parts
 from model_check.progress.theorems import Theorem
 from spec.language import Protocol, State, Step
+from spec.language.errors import HistoryOverflow
 
 MOST_STATES = 10_000
 _SAMPLED_RUNS = 200
@@ -127,14 +131,15 @@ def check_progress(
     for theorem in result.theorems:
         refuse_foreign_parts(spec.ir, theorem)
     try:
-        graph = _Graph(with_all_variables(protocol), max_states)
+        graph = _graph_of(protocol, result.theorems, max_states)
         result.states, result.is_complete = len(graph.states), len(graph.edges) == len(graph.states)
         edges = itertools.chain.from_iterable(graph.edges)
         result.left_scope = {edge.step.action for edge in edges if edge.target == _OUTSIDE}
         for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
             show(f"looking at the fair runs of {theorem.name}")
             if result.is_complete:
-                result.found[theorem.name] = _all_runs(graph, theorem)
+                found = _all_runs(graph, theorem)
+                result.found[theorem.name] = found.with_trace(partial(with_all_history, [protocol]))
             else:
                 result.found[theorem.name] = play([protocol], theorem, _SAMPLED_RUNS)
     except KeyboardInterrupt:
@@ -177,6 +182,13 @@ class _Graph:
             way.append(self.found_by[state])
             state = way[-1].source
         return way[::-1]
+
+
+def _graph_of(protocol: Protocol, theorems: Sequence[Theorem], max_states: int) -> _Graph:
+    try:
+        return _Graph(with_all_variables(protocol), max_states)
+    except HistoryOverflow:
+        return _Graph(with_least_history(protocol, *theorems), max_states)
 
 
 def _all_runs(graph: _Graph, theorem: Theorem) -> Played:

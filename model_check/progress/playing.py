@@ -9,15 +9,25 @@ from __future__ import annotations
 
 import itertools
 import random
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
 
 from model_check.behaviour.evaluation import guarded, outcome
 from model_check.behaviour.trace import Origin, Trace
 from model_check.progress.edges import starts_with_more_room
-from model_check.progress.runs import Duty, Instance, Lasso, instances, with_all_variables
+from model_check.progress.runs import (
+    Duty,
+    Instance,
+    Lasso,
+    instances,
+    with_all_history,
+    with_all_variables,
+    with_least_history,
+)
 from model_check.progress.theorems import Theorem
 from spec.language import Protocol, State, Step, ir
+from spec.language.errors import HistoryOverflow
 
 RUNS = 40
 """The most runs of a theorem before PROVED. A theorem with a rare start gets fewer."""
@@ -39,6 +49,11 @@ class Played:
     reached: int = 0
     lasso: Lasso | None = None
 
+    def with_trace(self, change: Callable[[Trace], Trace]) -> Played:
+        """The same result with another form of the lasso's run."""
+        lasso = self.lasso and replace(self.lasso, trace=change(self.lasso.trace))
+        return replace(self, lasso=lasso)
+
 
 def play(
     scopes: Sequence[Protocol],
@@ -52,6 +67,17 @@ def play(
 
     With `for_proof`, the first run that counts must not owe its start to the edge of the scope.
     """
+    try:
+        return _play(scopes, theorem, runs, seed, for_proof)
+    except HistoryOverflow:
+        smaller = [with_least_history(protocol, theorem) for protocol in scopes]
+    found = _play(smaller, theorem, runs, seed, for_proof)
+    return found.with_trace(partial(with_all_history, scopes))
+
+
+def _play(
+    scopes: Sequence[Protocol], theorem: Theorem, runs: int, seed: int, for_proof: bool
+) -> Played:
     dice = random.Random(seed)
     players = [_Player(with_all_variables(protocol), theorem, dice) for protocol in scopes]
     started = reached = 0

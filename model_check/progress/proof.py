@@ -35,8 +35,8 @@ from model_check.prove.obligations import obligations_of
 from model_check.prove.processes import IN_THIS_PROCESS, Task
 from model_check.prove.proof import Proof, Selection, check_provable, prove, replaced_members
 from model_check.prove.prover import Limits
-from model_check.prove.switched_off import left_off, provable_part, whole_of
-from spec.language import Protocol
+from model_check.prove.switched_off import left_off, provable_part, whole_of, with_idle_history
+from spec.language import Protocol, ir
 
 _SCOPES = 3
 """CPython plays in the default scope, and with two and three elements in each sort."""
@@ -193,7 +193,7 @@ def prove_progress(
 
     `load` and `jobs` are as in `prove`. `show` is told what is being done.
     """
-    began, part = time.perf_counter(), partial(provable_part, load)
+    began, part = time.perf_counter(), partial(provable_part, load, _read_by_theorems)
     spec = part()
     wanted = {each.name: each for first in selected(spec, theorems) for each in _chain(first)}
     check_provable(spec)
@@ -209,12 +209,16 @@ def prove_progress(
         if not proof.open and proof.needed:
             show("proving the lemmas")
             lemmas = Selection(tuple(sorted(_with_their_needs(spec, proof.needed))))
-            proof.lemmas = prove(load, selection=lemmas, without=without, limits=limits, jobs=jobs)
+            proof.lemmas = prove(part, selection=lemmas, without=without, limits=limits, jobs=jobs)
             proof.stopped = proof.lemmas.stopped
     except KeyboardInterrupt:
         proof.stopped = "interrupted"
     proof.seconds = time.perf_counter() - began
     return proof
+
+
+def _read_by_theorems(spec: type[Protocol]) -> list[ir.Expr]:
+    return [each.helper.body for found in theorems_of(spec).values() for each in found.helpers()]
 
 
 def _chain(theorem: Theorem) -> Iterator[Theorem]:
@@ -244,9 +248,8 @@ def _play(proof: ProgressProof, show: Callable[[str], None]) -> None:
     for theorem in proof.theorems:
         if proof.lasso is None:
             show(f"playing fair runs of {theorem.name}")
-            proof.played[theorem.name] = play(
-                scopes, theorem, seed=proof.limits.seed, for_proof=True
-            )
+            found = play(scopes, theorem, seed=proof.limits.seed, for_proof=True)
+            proof.played[theorem.name] = found.with_trace(partial(with_idle_history, spec))
 
 
 def _begin(task: Task) -> Callable[[str], list[Outcome]]:

@@ -15,8 +15,8 @@ from model_check.prove import steps as symbolic
 from model_check.prove.definedness import Definedness
 from model_check.prove.environment import Frame, Ground
 from model_check.prove.obligations import IMPLICATION, Query
-from model_check.prove.sort_ends import body_of
-from model_check.prove.sorts import exists, fold_and, fold_or, forall, subterms
+from model_check.prove.sort_ends import body_of, in_scope
+from model_check.prove.sorts import Universe, exists, fold_and, fold_or, forall, subterms
 from model_check.prove.values import Value
 from spec.language import ir
 from spec.language.types import SortType
@@ -50,7 +50,7 @@ class _Refusals(symbolic.Steps):
 
     def of(self, action: ir.Action, frame: Frame) -> z3.BoolRef:
         """The formula that a guard refuses the step. The end of a sort refuses none."""
-        offered = map(is_offered, action.parameters)
+        offered = [*map(is_offered, action.parameters), *_fitting(self.universe, action.parameters)]
         self._found = [self.formulas.holds(each, frame, False, None) for each in offered]
         self.block(body_of(self.universe.protocol, action), symbolic.Path(frame, Ground()))
         return fold_or(self._found)
@@ -118,6 +118,8 @@ class Queries:
         return known.made[key]
 
     def _further(self, claim: Claim, names: Names) -> Iterator[z3.BoolRef]:
+        for fits in _fitting(self.encoding.universe, claim.parameters):
+            yield self.formulas.holds(fits, Frame(names, {}), True, None)
         if claim.undefined is not None:
             ground, frame = Ground(goal=True), Frame(names, self.encoding.state)
             yield Definedness(self.formulas).undefined(claim.undefined, frame, ground)
@@ -151,6 +153,11 @@ class Queries:
             named = [constant for constant in made if constant.get_id() in used]
             variables = [constant for choice in chosen for constant in choice.constants]
             yield forall(variables, exists(named, excuse))
+
+
+def _fitting(universe: Universe, binders: Sequence[ir.Binder]) -> list[ir.Expr]:
+    """The conditions that no parameter lies in the room beyond its sort."""
+    return [in_scope(binder, universe.roomy) for binder in binders if universe.roomy]
 
 
 def _pinned(steps: Steps, names: Names) -> dict[str, str]:

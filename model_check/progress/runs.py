@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from model_check.behaviour.evaluation import attempts, guarded
+from model_check.behaviour.history import unread_history, with_history, without_history
 from model_check.behaviour.trace import Trace
 from model_check.progress.theorems import Steps, Theorem, of_step
 from spec.language import Protocol, Scope, State, Step
@@ -58,6 +59,21 @@ def moves_from(protocol: Protocol, state: State) -> Iterator[Move]:
 def with_all_variables(protocol: Protocol) -> Protocol:
     """A theorem may read a variable that no step uses while a switch is off."""
     return with_variables_of(type(protocol).ir, protocol)
+
+
+def with_least_history(protocol: Protocol, *theorems: Theorem) -> Protocol:
+    """The protocol without the history that the theorems, apart from their proofs, do not read."""
+    assumed = (each for theorem in theorems for each in (*theorem.fair, *theorem.never))
+    tests = (part.where.helper.body for each in assumed for part in each.parts if part.where)
+    whole = with_all_variables(protocol)
+    ignored = unread_history(whole.ir, *(theorem.stated for theorem in theorems), *tests)
+    return with_all_variables(without_history(whole, ignored))
+
+
+def with_all_history(scopes: Sequence[Protocol], trace: Trace) -> Trace:
+    """A run of `with_least_history` as one of the spec itself."""
+    whole = next(each for each in scopes if each.scope == trace.origin.scope)
+    return with_history(with_all_variables(whole), trace) or trace
 
 
 def settings_of(spec: type[Protocol], scope: Scope) -> list[Scope]:

@@ -13,8 +13,6 @@ from model_check.prove.extremes import ring_step
 from model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
 from model_check.prove.opaque import is_opaque
 from spec.language import Protocol, ir
-from spec.language.edge.capping import Sums
-from spec.language.edge.room import roomy_sorts
 from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
 
 
@@ -47,9 +45,6 @@ def refuse_unsound(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
     refuse_unknown(whole)
     refuse_what_needs_a_scope(whole)
     _refuse_ends_of_growing_sorts(whole)
-    for sort, place in roomy_sorts(protocol, Sums.ORDERED).items():
-        found = f"a proof of progress cannot follow this value beyond the last {sort}"
-        raise place.error(f"{found}; compare a sum with an element, and store it only for good")
     # The encoding assumes that tests of configurations are monotonic. Only the spec's are proved.
     for test in {*filter(is_opaque, helpers), *_tests_in(whole)} - _tests_in(protocol):
         found = f"only a proof of progress uses the test `{test.name}`"

@@ -1,7 +1,8 @@
 """Keeps what a proof adds to its spec from stopping a step at the end of a sort.
 
 The obligation `defined` shows that history fits. A counter in a sort of its own needs no such
-proof: the proof covers every size of that sort, and each run of the spec fits one of them.
+proof: the proof covers every size of that sort, and each run of the spec fits one of them. Nor
+does history that no claim reads: the proof leaves it out, as a search does.
 """
 
 from __future__ import annotations
@@ -20,6 +21,14 @@ def counters_of_their_own(protocol: ir.ProtocolIR) -> list[str]:
         return []
     used = with_sorts(ir_without_history(protocol, unread_history(protocol))).sorts
     return [name for name, sorts in growing.items() if sorts.isdisjoint(used)]
+
+
+def idle_history(protocol: ir.ProtocolIR, *also_read: ir.Expr) -> tuple[str, ...]:
+    """The history that a proof does not read, if some of it would have to be shown to fit."""
+    claims = (p for p in protocol.properties if p.kind not in ("witness", "constraint", "may_end"))
+    unread = unread_history(protocol, *claims, *protocol.refinements, *also_read)
+    growing = set(unread).intersection(growing_history(protocol))
+    return unread if growing and growing.difference(counters_of_their_own(protocol)) else ()
 
 
 def refuse_added_bounds(proof: type[Protocol]) -> None:

@@ -36,7 +36,13 @@ from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, o
 from model_check.prove.processes import Task, discharge_all
 from model_check.prove.prover import Discharge, Limits
 from model_check.prove.sort_order import order_of
-from model_check.prove.switched_off import left_off, provable_part, refuse_left_off, whole_of
+from model_check.prove.switched_off import (
+    left_off,
+    provable_part,
+    refuse_left_off,
+    whole_of,
+    with_idle_history,
+)
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, ir
 from spec.language.errors import nearest_or
@@ -462,7 +468,10 @@ def _cross_check(proof: Proof) -> CrossCheck | None:
         found = cross_check(small_scopes(protocol), Claim(own, history_fits=False), seed=seed)
     except SpecError:
         return None  # an obligation `defined` reports an expression without a value
-    return found if found.refutation else None
+    if found.refutation is None:
+        return None
+    trace = with_idle_history(protocol, found.refutation.trace)
+    return replace(found, refutation=replace(found.refutation, trace=trace))
 
 
 def _next_level(

@@ -8,28 +8,38 @@ from itertools import combinations
 
 from model_check.behaviour.caveats import Caveat, naming
 from model_check.behaviour.edge import history_as_bound
+from model_check.behaviour.history import class_without_history, with_history
 from model_check.behaviour.switches import left_out_properties
+from model_check.behaviour.trace import Trace
 from model_check.prove.counting import monotonicity
-from model_check.prove.history import counters_of_their_own
-from spec.language import Protocol, SpecError
+from model_check.prove.history import counters_of_their_own, idle_history
+from spec.language import Protocol, SpecError, ir
 from spec.language.protocol import refresh
 from spec.language.switches import without_switches
 
 _FIX = "the proof has no counting_facts"
 
 
-def provable_part(load: Callable[[], type[Protocol]]) -> type[Protocol]:
+def provable_part(
+    load: Callable[[], type[Protocol]],
+    also_read: Callable[[type[Protocol]], Iterable[ir.Expr]] = lambda _: (),
+) -> type[Protocol]:
     """The protocol without the switches that bring quorums about which it states no fact.
 
-    History that counts in a sort of its own is a plain variable in it (`history.py`).
+    History that counts in a sort of its own is a plain variable in it. Idle history is left out,
+    unless the expressions of `also_read` need it (`history.py`).
     """
-    spec = load()
+    base = spec = load()
+    if whole_of(spec) is not spec:
+        return spec
     refresh(spec)
     names = _with_configurations(spec)
-    counters = counters_of_their_own(spec.ir)
-    if not names and not counters:
+    counters, idle = counters_of_their_own(spec.ir), idle_history(spec.ir)
+    if not (names or counters or idle):
         return spec
-    part = without_switches(history_as_bound(spec, counters).ir, names)
+    if idle := idle and idle_history(spec.ir, *also_read(spec)):
+        base = class_without_history(spec, spec.ir, idle)
+    part = without_switches(history_as_bound(base, counters).ir, names)
     kept = {p.name for p in part.properties}
     lost = {p.name for p in spec.ir.properties} - kept
     properties = (
@@ -44,7 +54,7 @@ def provable_part(load: Callable[[], type[Protocol]]) -> type[Protocol]:
         "default_scope": spec.default_scope
         and spec.default_scope.replace(**dict.fromkeys(names, 0)),
     }
-    return type(spec.__name__, (spec,), attributes | dict.fromkeys(names, False))
+    return type(spec.__name__, (base,), attributes | dict.fromkeys(names, False))
 
 
 def whole_of(part: type[Protocol]) -> type[Protocol]:
@@ -53,9 +63,19 @@ def whole_of(part: type[Protocol]) -> type[Protocol]:
     return whole
 
 
+def with_idle_history(part: type[Protocol], trace: Trace) -> Trace:
+    """A run of a part as one of the whole protocol, so that it can be saved and replayed."""
+    whole, origin = whole_of(part), trace.origin
+    if not idle_history(whole.ir):
+        return trace
+    return with_history(whole(origin.scope, without=tuple(origin.without)), trace) or trace
+
+
 def left_off(part: type[Protocol]) -> tuple[Caveat, ...]:
     """The switches that a proof has turned off, and the properties that it has lost with them."""
     whole = whole_of(part)
+    if not _turned_off(part):
+        return ()
     return (
         *naming("switched_off", "switched off", _turned_off(part), _FIX, routine=True),
         *left_out_properties(whole.ir, part.ir),

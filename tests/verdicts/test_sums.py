@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from model_check.behaviour.edge import unjudged_runs
+
 STORED = Path(__file__).parents[1] / "data" / "stored" / "d62713c0"
 FOLLOWING = "self.head = self.following()"
 LAST_TRY = "if self.failures + 1 > 2:"
@@ -43,9 +45,31 @@ def test_the_mistake_is_found(command, violated, ionian):
     assert (status, f"VIOLATED {violated}" in text, "warning" in text) == (1, True, False), text
 
 
-def test_progress_is_not_proved_with_history_that_stops_a_step(ionian):
-    status, text = ionian("prove sum_line.py:LineProof --progress --jobs 1")
-    assert (status, "the history `asked` does not fit" in text) == (2, True)
+NEVER_LOST = {"self.lost = True": "pass"}
+READ_BY_A_STAGE = {"return self.at == self.to": "return self.at == self.to and self.asked >= 0"}
+FORWARD = "self.at = self.at + 1"
+
+
+@pytest.mark.parametrize("command", ["prove --jobs 1", "check"])
+@pytest.mark.parametrize("edits", [{}, READ_BY_A_STAGE])
+def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_line.py', edits)}:LineProof --progress")
+    assert (status, "VIOLATED arrives" in text) == (1, True), text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("edits", "status"),
+    [
+        ({FORWARD: f"{FORWARD} + 1 - 1"}, 0),
+        ({FORWARD: f"{FORWARD}; self.at = min(self.at, self.to)"}, 0),
+        (READ_BY_A_STAGE, 3),
+    ],
+)
+def test_progress_with_values_beyond_the_last_element(edits, status, ionian, changed):
+    path = changed("sum_line.py", NEVER_LOST | edits)
+    found, text = ionian(f"prove {path}:LineProof --progress --jobs 1")
+    assert found == status, text
 
 
 @pytest.mark.parametrize("command", ["check", "bmc --depth 4"])
@@ -119,6 +143,7 @@ def test_a_run_with_history_beyond_the_scope_can_be_replayed(ionian, tmp_path):
     ("edits", "status", "said"),
     [
         ({}, 3, "the history `first_silent` does not fit"),
+        ({'lemma("answers")': "witness", "lemma, ": "witness, "}, 0, "PROVED"),
         ({"History[Node]": "Node"}, 2, "declare it as History[Node]"),
         ({"require(n in self.stored)": "require(n in self.stored and n + 1 in Node)"}, 0, "PROVED"),
         ({"n + 1)": "n + 1 - 1)", "all(n < self": "all(n <= self"}, 0, "PROVED"),
@@ -142,6 +167,29 @@ def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, change
         "self.delay = min(self.delay + 1, Delay(2))": "require(d > self.delay); self.delay = d",
     }
     assert "not judged for runs that" in ionian(f"{PLAIN} {changed('sum_poll.py', edits)}")[1]
+
+
+@pytest.mark.parametrize(
+    ("step", "other", "is_named"),
+    [
+        ("self.delay = d", "require(self.delay > 0)", True),
+        ("require(d < self.delay); self.delay = d", "pass", False),
+        ("require(d > self.delay)", "pass", False),
+    ],
+)
+def test_only_a_free_choice_that_is_stored_may_climb(step, other, is_named, load_spec):
+    text = f"""
+from ionian import *
+class Delay(Ordered): pass
+class P(Protocol):
+    delay: Delay
+    def init(self) -> None: self.delay = Delay(0)
+    @action
+    def choose(self, d: Delay) -> None: {step}
+    @action
+    def other(self) -> None: {other}
+"""
+    assert any(unjudged_runs(load_spec(text).P.ir, ())) == is_named
 
 
 def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):

@@ -72,12 +72,14 @@ class Proof(Protocol):
 """
 
 
-@pytest.mark.parametrize(
-    "change", [("", ""), ("History[Client]", "Client"), ("(Lock)", "(Lock, variant=True)")]
-)
-def test_an_added_sum_cannot_hide_a_starving_client(change, load_spec):
-    with pytest.raises(SpecError, match="`seen` (does not fit|could hide a step)"):
-        proof_of(load_spec(LOCK.replace(*change)).Proof)
+@pytest.mark.parametrize("bases", ["(Lock)", "(Lock, variant=True)"])
+def test_an_added_sum_cannot_hide_a_starving_client(bases, load_spec):
+    assert proof_of(load_spec(LOCK.replace("(Lock)", bases)).Proof).verdict == "violated"
+
+
+def test_a_sum_in_a_plain_variable_of_a_proof_is_refused(load_spec):
+    with pytest.raises(SpecError, match="`seen` could hide a step"):
+        proof_of(load_spec(LOCK.replace("History[Client]", "Client")).Proof)
 
 
 def test_history_may_count_in_its_own_sort_and_the_verdict_names_all_assumptions(load_spec):
@@ -93,3 +95,13 @@ def test_a_start_that_needs_a_last_element_is_empty(load_spec):
     found = proof_of(load_spec(COUNTER).Proof)
     assert found.verdict == "inconclusive"
     assert any("needs the last element" in caveat.fix for caveat in found.caveats)
+
+
+def test_the_room_beyond_a_sort_offers_no_step(load_spec, monkeypatch):
+    """Z3 alone must see that no client follows the last one."""
+    monkeypatch.setattr("model_check.progress.proof._play", lambda *_: None)
+    text = LOCK.replace("c: Client) -> None", "c: Client, d: Client) -> None")
+    text = text.replace("super().grant(c)", "super().grant(c, d)")
+    text = text.replace("if any(c < d for d in Client):", "require(GUARD)\n        if True:")
+    for guard, is_open in (("d == c + 1 - 1", False), ("d == c + 1 + 1 - 1", True)):
+        assert bool(proof_of(load_spec(text.replace("GUARD", guard)).Proof).open) == is_open
