@@ -154,6 +154,8 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     put(out, _searched(result), 0, style="dim")
     if result.no_diagrams == ONE_PROCESS:
         put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
+    if result.proved and result.found_nothing:
+        put(out, f"shown by Z3, to keep the reductions: {', '.join(result.proved)}", 0, style="dim")
     print_warnings(out, result)
     if stats:
         _print_reductions(out, result)

@@ -12,6 +12,7 @@ from typing import Any
 from ionian.report.check import console, print_result
 from model_check.behaviour.scope_limits import searchable
 from model_check.explore.check import Result, check
+from model_check.prove.on_demand import prover
 from spec.language import Protocol, Scope
 
 
@@ -31,7 +32,7 @@ def assert_holds(
     """
     __tracebackhide__ = True
     protocol = searchable(spec, scope)
-    result = check(protocol, **options)
+    result = check(protocol, **{"prover": prover, **options})
     result.asked_scope = None if isinstance(spec, type) else scope
     failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]

@@ -38,6 +38,7 @@ constraints is still one of the protocol without the rule, but a shorter one may
 Also in this folder:
 
 - `plan.py`: chooses the options of a search, before `check.py` runs it.
+- `settling.py`: decides the properties that would cost a search its reductions.
 - `result.py`: what `check` returns.
 - `spelling/`: rewrites the uses of large sets, so that they keep the compiler and the reductions.
 - `audit/`: CPython repeats a sample of each search before HOLDS.

@@ -55,6 +55,8 @@ class Result(EngineResult, Outcome, Shown):
     """Whether the audit was left out, because one state would take CPython too long."""
     no_boxes: str = ""
     """Why the search went state by state, although boxes were asked for."""
+    proved: tuple[str, ...] = ()
+    """The properties that Z3 has proved from the invariants, so that the search left them out."""
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
@@ -143,6 +145,7 @@ class Result(EngineResult, Outcome, Shown):
             "witnesses",
             "vacuous",
             "needs_history",
+            "proved",
             "warnings",
         )
         gate = (

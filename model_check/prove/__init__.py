@@ -62,6 +62,7 @@ Also in this folder:
 - `counting.py`, `arithmetic.py`: prove the facts about those relations, and side conditions.
 - `switched_off.py`: what a proof without such facts leaves out.
 - `inheritance.py`: what a variant has taken over from a shipped proof.
+- `for_searches.py`, `on_demand.py`: prove the properties that would cost a search its reductions.
 - `houdini.py`: the former name of the first stage of `infer/`.
 - `graph.py`, `picture.py`: which lemma uses which.
 - `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and

@@ -36,7 +36,7 @@ one differs only by having more messages. It also accepts guards that ask for me
 
 **Properties over messages** keep all this if more messages cannot mend a violation (`findings.py`).
 Further tables keep a message alive while a property may need it (`watching.py`). `message_sets.py`
-names the lines that cost a set its reductions.
+names the lines that cost a set its reductions. `../settling.py` tries to decide such properties.
 
 **Boxes** build on covering (`../native/boxes/`). `locality.py` finds whether a spec allows them.
 

@@ -11,6 +11,7 @@ from model_check.explore.reduction.monotone import other_reads, reads
 from spec.language import ir
 from spec.language.types import RecordType, SetType
 
+_PROVABLE = "add the invariants from which Z3 can show that each step keeps it"
 _APART = "check it alone in a small scope, and name the other properties with --property"
 
 
@@ -83,12 +84,13 @@ def _in_property(claim: ir.Property) -> Iterator[Hindrance]:
     elif claim.on_step:
         found = f"{name} reads it, and is about a step"
         instead = "write a condition on one state, without `after`"
+        instead += "" if claim.kind == "witness" else f"; or {_PROVABLE}"
     elif claim.kind == "witness":
         found = f"a further message could make {name} false"
         instead = "ask only for messages that are there, as in `any(... for m in self.sent)`"
     else:
         found = f"a further message could make {name} true again"
-        instead = f"state it for `all` messages, without `any` or `in`; or {_APART}"
+        instead = f"{_PROVABLE}; or {_APART}"
     is_of_states = claim.kind != "constraint" and not claim.on_step
     for read in against(finding_of(claim)) if is_of_states else _reads_in(claim.body):
         yield Hindrance(read.variable, claim.place, found, instead)

@@ -1,0 +1,16 @@
+"""The prover for `check`. Few searches ask it anything, and only those wait for Z3 to load."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from spec.language import Protocol, ir
+
+
+def prover(
+    protocol: Protocol, wanted: Sequence[ir.Property], invariants: Sequence[ir.Property]
+) -> tuple[str, ...]:
+    """The names of the wanted properties that hold for as long as the invariants do."""
+    from model_check.prove.for_searches import proved_beside  # noqa: PLC0415  # it loads Z3
+
+    return proved_beside(protocol, wanted, invariants)
