@@ -31,12 +31,13 @@ is made.
 
 Also in this folder:
 
-- `values/`, `protocol.py`, `context.py`, `set_order.py`: what a spec means under CPython.
+- `values/`, `protocol.py`, `states.py`, `context.py`, `set_order.py`: what a spec means under
+  CPython. `decorators.py` marks its methods, and `sizing.py` fits a scope to it.
 - `choices.py`: the arguments that CPython tries, also for `enabled`.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
-- `inherited.py`: finds the method that `super()` calls.
+- `inherited.py`: finds the method that `super()` calls. `results.py` takes its result apart.
 - `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
   `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
 - `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps

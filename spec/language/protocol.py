@@ -2,27 +2,37 @@
 under CPython.
 """
 
+# ruff: noqa: PLC0414  # programs import the decorators and states from here
 from __future__ import annotations
 
 import ast
 import copy
 import functools
 import itertools
-import re
-from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from types import FunctionType
-from typing import Any, ClassVar, Self, TypeVar, cast, overload
+from dataclasses import replace
+from typing import Any, ClassVar, Self, cast
 
 from spec.language import ir as tree
 from spec.language.choices import initial_choices, values_in
 from spec.language.context import Context, QuorumSystem, Scope, activate, active
+from spec.language.decorators import action as action
+from spec.language.decorators import action_property as action_property
+from spec.language.decorators import constraint as constraint
+from spec.language.decorators import eventually as eventually
+from spec.language.decorators import eventually_always as eventually_always
+from spec.language.decorators import infinitely_often as infinitely_often
+from spec.language.decorators import invariant as invariant
+from spec.language.decorators import lane as lane
+from spec.language.decorators import leads_to as leads_to
+from spec.language.decorators import lemma as lemma
+from spec.language.decorators import may_end as may_end
+from spec.language.decorators import refines as refines
+from spec.language.decorators import witness as witness
 from spec.language.dropping import without_parts
 from spec.language.edge.running import run
 from spec.language.errors import (
-    HistoryOverflow,
     NotEnabled,
     ScopeError,
     SpecError,
@@ -31,220 +41,25 @@ from spec.language.errors import (
     short_path,
 )
 from spec.language.ladder import Rung
-from spec.language.live.marks import Mark, generated
+from spec.language.live.marks import generated
 from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
 from spec.language.live.witness import compare, compare_instance
 from spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
 from spec.language.parser import read_protocol, with_sorts
 from spec.language.plain_bases import avoid_clashes
-from spec.language.quorum_kinds import quorum_sizes
 from spec.language.set_order import AscendingSet, ascending, order_matters
+from spec.language.sizing import add_quorum_kinds, check_quorum_sorts, check_tables
+from spec.language.sizing import kind_names as kind_names
+from spec.language.sizing import sort_option as sort_option
 from spec.language.source import class_text
+from spec.language.states import Overgrown as Overgrown
+from spec.language.states import State as State
+from spec.language.states import Step as Step
+from spec.language.states import within_scope as within_scope
 from spec.language.switches import init_with, with_switches
-from spec.language.tables import missing_key
 from spec.language.types import SortType, elements_of
-from spec.language.values import ChannelSlot, Map, Seq, rule_id, show, sort_key
-from spec.quorums import majorities, of_size
-
-F = TypeVar("F", bound=Callable[..., Any])
-
-
-@overload
-def action(method: F, /) -> F: ...
-
-
-@overload
-def action(caption: str, /) -> Callable[[F], F]: ...
-
-
-def action(method: F | str, /) -> F | Callable[[F], F]:
-    """An atomic step; its parameters are the nondeterministic choice, `require` its guard.
-
-    `@action("{n} times out")` gives it a caption for counterexamples (`spec/language/captions.py`).
-    """
-    is_method = callable(method) or hasattr(method, "__get__")
-    return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
-
-
-def lane(method: F) -> F:
-    """A plain Python method that sums up what one node holds in a few characters: a cell of a
-    counterexample, whose lanes are the nodes.
-    """
-    return Mark("lane")(method)
-
-
-def invariant(method: F) -> F:
-    """A state predicate that must hold in every reachable state."""
-    return Mark("invariant")(method)
-
-
-def action_property(method: F) -> F:
-    """A predicate of a state and the one after it that must hold for every step."""
-    return Mark("action_property")(method)
-
-
-def witness(method: F) -> F:
-    """A predicate of states (or steps) that must be true somewhere: guards against a vacuous
-    verdict.
-    """
-    return Mark("witness")(method)
-
-
-def constraint(method: F) -> F:
-    """A state predicate that bounds a search when named: states that fail it are not expanded."""
-    return Mark("constraint")(method)
-
-
-def may_end(method: F) -> F:
-    """A state predicate that says where the protocol may end.
-
-    Any other state without a possible step is a deadlock.
-    """
-    return Mark("may_end")(method)
-
-
-def infinitely_often(method: F) -> F:
-    """A state predicate that every fair behaviour makes true again and again."""
-    return Mark("infinitely_often")(method)
-
-
-def eventually_always(method: F) -> F:
-    """A state predicate that from some time on is always true, in every fair behaviour."""
-    return Mark("eventually_always")(method)
-
-
-def eventually(method: F) -> F:
-    """A state predicate that every fair behaviour makes true at some time."""
-    return Mark("eventually")(method)
-
-
-def leads_to(method: F) -> F:
-    """A pair of state predicates: `return self.waits[n], self.served[n]`.
-
-    Whenever the first is true, the second is true then or later.
-
-    Like every temporal property, the method may have parameters. The property must then hold for
-    each choice of them.
-    """
-    return Mark("leads_to")(method)
-
-
-def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
-    """An invariant that a proof rests on, under the topic that it belongs to.
-
-    The prover tries the lemmas in `uses` first.
-    """
-    return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
-
-
-def refines(abstract: type[Protocol]) -> Callable[[F], F]:
-    """A refinement mapping: the state of the abstract protocol as a function of this one's."""
-    return _with_argument("refines", abstract)
-
-
-def _with_argument(kind: str, argument: object) -> Callable[[F], F]:
-    """A decorator.
-
-    If the spec has left its argument out, the method comes instead, and the parser says so.
-    """
-    return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)
-
-
-class State:
-    """An immutable, hashable state.
-
-    `state["x"]` is the variable x, and so is `state.x` unless a method has that name.
-    """
-
-    __slots__ = ("_hash", "_names", "_values")
-
-    def __init__(self, names: tuple[str, ...], variable_values: tuple[Any, ...]) -> None:
-        self._names, self._values, self._hash = names, variable_values, hash(variable_values)
-
-    def __getitem__(self, name: str) -> Any:
-        try:
-            return self._values[self._names.index(name)]
-        except ValueError:
-            raise KeyError(
-                f"no variable `{name}`; the state has {', '.join(self._names)}"
-            ) from None
-
-    def __getattr__(self, name: str) -> Any:
-        try:
-            return self._values[self._names.index(name)]
-        except ValueError:
-            raise AttributeError(
-                f"no variable `{name}`; the state has {', '.join(self._names)}"
-            ) from None
-
-    def items(self) -> list[tuple[str, Any]]:
-        """Variables with their values, in the order of their declaration."""
-        return list(zip(self._names, self._values, strict=True))
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        return (State, (self._names, self._values))
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, State) and self._values == other._values
-
-    def __hash__(self) -> int:
-        return self._hash
-
-    def __repr__(self) -> str:
-        return "\n".join(f"{name} = {show(value)}" for name, value in self.items())
-
-    def diff(self, after: State) -> list[str]:
-        """What differs in another state, a line each: `variable[key]: old -> new`; sets and
-        channels show what came and went.
-        """
-        lines: list[str] = []
-        for (name, old), (_, new) in zip(self.items(), after.items(), strict=True):
-            if old == new:
-                continue
-            if isinstance(old, Map):
-                lines += [_change(f"{name}[{_key(k)}]", a, b) for k, a, b in old.changes(new)]
-            else:
-                lines.append(_change(name, old, new))
-        return lines
-
-
-class Overgrown(State):
-    """A state whose history does not fit the scope. A run may go on from it; a search cannot."""
-
-    __slots__ = ("__overflow__",)
-
-    def __init__(self, state: State, overflow: HistoryOverflow) -> None:
-        super().__init__(state._names, state._values)
-        self.__overflow__ = overflow
-
-
-def _key(key: object) -> str:
-    return ", ".join(map(show, key)) if isinstance(key, tuple) else show(key)
-
-
-def _change(label: str, old: Any, new: Any) -> str:
-    if isinstance(old, frozenset):
-        signs = [f"+ {show(v)}" for v in sorted(new - old, key=sort_key)]
-        signs += [f"- {show(v)}" for v in sorted(old - new, key=sort_key)]
-        return f"{label}: {', '.join(signs)}"
-    if isinstance(old, Seq) and old.index is ChannelSlot:
-        went, came = Counter(old) - Counter(new), Counter(new) - Counter(old)
-        if signs := [f"- {show(m)}" for m in went.elements()] + [
-            f"+ {show(m)}" for m in came.elements()
-        ]:
-            return f"{label}: {', '.join(signs)}"
-    return f"{label}: {show(old)} -> {show(new)}"
-
-
-@dataclass(frozen=True)
-class Step:
-    """An action with its arguments."""
-
-    action: str
-    arguments: tuple[tuple[str, Any], ...]
-
-    def __str__(self) -> str:
-        return f"{self.action}({', '.join(f'{n}={show(v)}' for n, v in self.arguments)})"
+from spec.language.values import ChannelSlot, Map, Seq, rule_id
+from spec.quorums import majorities
 
 
 class Protocol:
@@ -327,7 +142,7 @@ class Protocol:
         switches = _set_switches(self, has_quorums=bool(quorums))
         self.without = frozenset(self.rule_named(name) for name in without)
         self.quorum_systems = dict(quorums or {})
-        _check_quorum_sorts(self)
+        check_quorum_sorts(self)
         by_name = {s.name: s.cls for s in self.ir.sorts}
         systems = {
             cls: self.quorum_systems.get(sort_option(name), majorities)
@@ -340,7 +155,7 @@ class Protocol:
             systems,
             constants,
         )
-        _add_quorum_kinds(self)
+        add_quorum_kinds(self)
         self._names = tuple(v.name for v in self.ir.variables)
         self._maps = self._maps_by_action()
         self.context.set_class = _set_class(type(self))  # type: ignore[arg-type]  # classes are hashable
@@ -422,7 +237,7 @@ class Protocol:
                     f"{short_path(str(element.place))}: {element.type}({number}) lies outside the "
                     f"scope; write {name}={least} or more"
                 )
-        _check_tables(cls.ir, given)
+        check_tables(cls.ir, given)
         return Scope(
             **{name: given.sizes[name] for name in names},
             **{name: 1 for name in switches if switches[name]},
@@ -585,13 +400,6 @@ def _after(protocol: Protocol, frame: object, action: str, arguments: Iterable[A
     return state if overflow is None else Overgrown(state, overflow)
 
 
-def within_scope(state: State) -> State:
-    """A state for a search. Raises HistoryOverflow if its history does not fit."""
-    if isinstance(state, Overgrown):
-        raise state.__overflow__
-    return state
-
-
 def refresh(protocol: Protocol | type[Protocol]) -> None:
     """Make the IR that of the program that Python would run now, or raise SpecError.
 
@@ -693,50 +501,6 @@ def _with_optional_sorts(cls: type[Protocol], given: Scope) -> tuple[Scope, dict
     return Scope(**sizes), names
 
 
-def _check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
-    """Raise ScopeError if a fixed table or a literal map lacks a key of the scope."""
-    sized = (s for s in protocol.sorts if sort_option(s.name) in scope.sizes)
-    sizes: dict[type, int] = {s.cls: scope.sizes[sort_option(s.name)] for s in sized}
-    for table in protocol.tables:
-        sorts = [key for key in table.keys if isinstance(key, SortType)]
-        if all(sort.cls in sizes for sort in sorts) and (key := missing_key(table, sizes)):
-            given = dict.fromkeys(f"{sort_option(sort.name)}={sizes[sort.cls]}" for sort in sorts)
-            found = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
-            raise ScopeError(f"{found}; add one, or choose a smaller scope than {', '.join(given)}")
-
-
-def kind_names(protocol: tree.ProtocolIR) -> dict[str, tree.QuorumKind]:
-    """The scope's names for the kinds of quorum. A scope need not give their sizes."""
-    return {sort_option(kind.name): kind for kind in protocol.quorum_kinds}
-
-
-def _add_quorum_kinds(protocol: Protocol) -> None:
-    """Give each kind of quorum its sets."""
-    context, kinds, scope = protocol.context, kind_names(protocol.ir), protocol.scope.sizes
-    given = {kind.cls: scope[name] for name, kind in kinds.items() if name in scope}
-    for sort in {kind.sort.cls for kind in kinds.values()}:
-        system, size = context.quorums[sort], context.sizes[sort]
-        given[sort] = size // 2 + 1 if system is majorities else min(map(len, system(size)))
-    context.quorum_sizes = quorum_sizes(protocol.ir, context.sizes, given)
-    context.quorums = systems = dict(context.quorums)
-    for name, kind in kinds.items():
-        systems[kind.cls] = of_size(context.quorum_sizes[kind.cls])
-        if kind.is_default:
-            systems[kind.sort.cls] = systems[kind.cls]
-            if sort_option(kind.sort.name) in protocol.quorum_systems:
-                found = f"the quorums of {kind.sort} are those of {kind.name}"
-                raise ScopeError(f"quorums: {found}; give `{name}` a size instead")
-
-
-def _check_quorum_sorts(protocol: Protocol) -> None:
-    """Raise ScopeError for a quorum system that would be ignored, because no sort has its name."""
-    sorts = protocol.sort_names()
-    for name in protocol.quorum_systems:
-        if name not in sorts:
-            known = f"its sorts are {', '.join(sorts)}{did_you_mean(str(name), sorts)}"
-            raise ScopeError(f"quorums: {protocol.ir.name} has no sort `{name}`; {known}")
-
-
 @until_read_again
 @functools.lru_cache(maxsize=64)
 def _set_class(cls: type[Protocol]) -> type[frozenset[Any]]:
@@ -796,8 +560,3 @@ def _constant(name: str) -> property:
     A protocol has a scope of its own; the states that its methods see use the active one.
     """
     return property(generated(lambda self: (vars(self).get("context") or active()).constants[name]))
-
-
-def sort_option(name: str) -> str:
-    """The scope's name of a sort: `DataManager` is `data_manager`."""
-    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()

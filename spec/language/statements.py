@@ -224,12 +224,12 @@ class BodyParser(ExpressionParser):
             self.source.error(node, f"`{func.attr}` returns no value", instead)
         if method.kind in (*PAIRS, "refines", "lane"):
             found = f"`{func.attr}` is marked @{method.kind}, so its result is not a condition"
-            instead = {
+            fixes = {
                 "lane": "move the shared part to a method without a decorator",
                 "refines": f"name one of its variables, as in {ast.unparse(node)}.x",
             }
             pair = f"take {ast.unparse(node)}[0] for its start, or [1] for its goal"
-            self.source.error(node, found, instead.get(method.kind, pair))
+            self.source.error(node, found, fixes.get(method.kind, pair))
         return self._inherited_condition(method, node, method.tree.body)
 
     def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:

@@ -228,7 +228,7 @@ def _kind_of(source: Source, decorator: ast.expr) -> str:
     found = source.value_of(decorator.func if isinstance(decorator, ast.Call) else decorator)
     if isinstance(found, Mark):
         return found.kind
-    ours = isinstance(found, FunctionType) and found.__module__ == "spec.language.protocol"
+    ours = isinstance(found, FunctionType) and found.__module__ == "spec.language.decorators"
     name = getattr(found, "__name__", "")
     return name if ours and name in KINDS else ""
 
