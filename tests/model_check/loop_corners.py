@@ -108,6 +108,7 @@ class Searches(Protocol):
     @action
     def seek(self) -> None:
         """Beyond the last level, there is no entry."""
+        require(any(self.marked[x] for x in Level if x > 0))
         self.found = first(x for x in Level if self.marked[x + 1])
         self.marked[Level(0)] = not all(self.height[n] != x + 1 for x in Level for n in Node)
 
