@@ -12,12 +12,11 @@ from ionian.report.theorems import print_heading, print_theorem
 from ionian.report.why import print_why
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS, as_json
-from model_check.progress.proof import prove_progress
+from model_check.progress.proof import part_for_progress, prove_progress
 from model_check.progress.reading import selected
 from model_check.progress.solving import ClaimProver
 from model_check.prove.proof import check_provable
 from model_check.prove.prover import Limits
-from model_check.prove.switched_off import provable_part
 from model_check.prove.why import why as explain_lemma
 from proofs.progress import find_progress
 from spec.language import SpecError
@@ -60,7 +59,7 @@ def list_stages(reference: str, json_file: Path | None) -> int:
 def explain(reference: str, name: str, limits: Limits, json_file: Path | None) -> int:
     """`--why` for a stage, a theorem or a lemma. If a claim of it is open, the status says so."""
     load, out = partial(find_progress, reference), console()
-    spec = provable_part(load)
+    spec = part_for_progress(load)
     if any(prop.name == name for prop in spec.ir.safety_properties):
         with live_line(console(stderr=True), "looking at the proof"):
             found = explain_lemma(load, name, limits)

@@ -63,7 +63,7 @@ def _climbed_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
         # A key mostly names the node that acts, unless this very step asks for its order.
         keys = compared[action.name].intersection(key for v in written for key in v.keys)
         free = (b.type for b in action.parameters if not _has_upper_bound(action, b))
-        yield from (values | keys).intersection(filter(is_ordered, free))
+        yield from (sort for sort in free if is_ordered(sort) and sort in values | keys)
 
 
 def _has_upper_bound(action: ir.Action, argument: ir.Binder) -> bool:

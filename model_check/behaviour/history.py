@@ -219,7 +219,7 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
     """The same for CPython: a plain class with the methods of one of a spec's classes, in which
     `pass` replaces these statements.
     """
-    made = type(owner.__name__, (), {})
+    made = type(owner.__name__, (), {"__copy_of__": owner})
     for method in (found for found in reading_of(cls).definitions() if found.owner is owner):
         tree = copy.deepcopy(method.tree)
         for block in (

@@ -126,7 +126,7 @@ def _replaced(spec: type[Protocol], cls: type) -> list[str]:
     # Unless the class is a variant, the parser has checked that its actions change nothing.
     if vars(cls).get("is_variant"):
         parts |= {"init", *(action.name for action in spec.ir.actions)}
-    if "ir" in vars(cls) and "__reading__" not in vars(cls):
+    if "__copy_of__" in vars(cls) or ("ir" in vars(cls) and "__reading__" not in vars(cls)):
         return []  # derived from a spec by a program
     others = [name for name, value in vars(cls).items() if getattr(spec, name, value) != value]
     return [name for name in others if name in parts or _is_fixed_value(spec, name)]

@@ -141,15 +141,20 @@ class EngineResult(Judged):
                 *self.context(),
             )
         grounds = self._all_grounds()
-        return self.context() if grounds is None else (*caveats_of(grounds), *self.of_spec())
+        if grounds is None:
+            return (*self._of_history(), *self.context())
+        return (*caveats_of(grounds), *self.of_spec())
 
     def _all_grounds(self) -> Grounds | None:
         grounds = self.grounds()
-        if grounds is None or not self.hidden:
-            return grounds
+        if grounds is None:
+            return None
+        return replace(grounds, caveats=(*self._of_history(), *grounds.caveats))
+
+    def _of_history(self) -> tuple[Caveat, ...]:
+        """This counts even without grounds: a solver that has found a run makes none."""
         fix = "record a value that fits, or remove `History` if the variable is meant as a bound"
-        unjudged = Caveat("skipped", self.hidden, (), fix, "not_green")
-        return replace(grounds, caveats=(unjudged, *grounds.caveats))
+        return (Caveat("skipped", self.hidden, (), fix, "not_green"),) if self.hidden else ()
 
     def context(self) -> tuple[Caveat, ...]:
         """The caveats that matter for every verdict."""
@@ -170,8 +175,10 @@ class EngineResult(Judged):
 
         Empty if the gate has no objection.
         """
-        grounds = None if self.trace is not None or self.stopped else self._all_grounds()
-        found = None if grounds is None else obstacle(caveats_of(grounds))
+        if self.trace is not None or self.stopped:
+            return ""
+        grounds = self._all_grounds()
+        found = obstacle(self._of_history() if grounds is None else caveats_of(grounds))
         return "" if found is None else found.statement
 
     def select(self, *names: str, **more: object) -> dict[str, Any]:

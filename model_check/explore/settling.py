@@ -50,7 +50,9 @@ def search_the_rest(
     """The result for all properties, from a search without the settled ones."""
     began = time.perf_counter()
     costly = _costly(protocol, options)
-    found = costly and in_time(options.max_time, lambda: _settle(protocol, options, costly, prover))
+    if not costly:
+        return search(protocol, options)
+    found = in_time(options.max_time, lambda: _settle(protocol, options, costly, prover))
     if not found or found == Settled():
         return search(protocol, options)
     seconds = time.perf_counter() - began

@@ -193,7 +193,7 @@ def prove_progress(
 
     `load` and `jobs` are as in `prove`. `show` is told what is being done.
     """
-    began, part = time.perf_counter(), partial(provable_part, load, _read_by_theorems)
+    began, part = time.perf_counter(), partial(part_for_progress, load)
     spec = part()
     wanted = {each.name: each for first in selected(spec, theorems) for each in _chain(first)}
     check_provable(spec)
@@ -215,6 +215,11 @@ def prove_progress(
         proof.stopped = "interrupted"
     proof.seconds = time.perf_counter() - began
     return proof
+
+
+def part_for_progress(load: Callable[[], type[Protocol]]) -> type[Protocol]:
+    """The `provable_part` of a protocol, with the history that its stages read."""
+    return provable_part(load, _read_by_theorems)
 
 
 def _read_by_theorems(spec: type[Protocol]) -> list[ir.Expr]:

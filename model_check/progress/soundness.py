@@ -9,11 +9,11 @@ from model_check.behaviour.caveats import Caveat, naming
 from model_check.progress.edges import growing_sorts
 from model_check.progress.reading import statements_of
 from model_check.progress.theorems import Help, RankPart, Stage, Theorem
-from model_check.prove.extremes import ring_step
+from model_check.prove.extremes import ordered_in, sorts_with_an_end
 from model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
 from model_check.prove.opaque import is_opaque
 from spec.language import Protocol, ir
-from spec.language.types import BOOL, EnumType, SetType, SortType, Type, closure
+from spec.language.types import BOOL, EnumType, SetType, SortType
 
 
 def refuse_foreign_parts(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
@@ -63,10 +63,6 @@ def _tests_in(protocol: ir.ProtocolIR) -> set[ir.Helper]:
     return {n.helper for n in _nodes(protocol) if isinstance(n, ir.Call) and is_opaque(n.helper)}
 
 
-def _ordered_in(type_: Type) -> set[Type]:
-    return {part for part in closure([type_]) if isinstance(part, SortType) and part.ordered}
-
-
 def _with_helpers(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> ir.ProtocolIR:
     """The IR with each helper of some theorems among its properties."""
     helpers = [each.helper for theorem in theorems for each in theorem.helpers()]
@@ -76,55 +72,24 @@ def _with_helpers(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> ir.Pr
 
 def finite_sorts(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> list[SortType]:
     """The sorts that a proof takes to be finite."""
-    ending = _sorts_with_an_end(_with_helpers(protocol, theorems))
+    ending = sorts_with_an_end(_with_helpers(protocol, theorems))
     return [sort for sort in protocol.sorts if not sort.ordered or sort in ending]
 
 
 def _refuse_ends_of_growing_sorts(protocol: ir.ProtocolIR) -> None:
     """Steps that count upwards in a sort with an end could be shown to stop. They never do."""
     growing = growing_sorts(protocol)
-    for sort, place in _sorts_with_an_end(protocol).items():
+    for sort, place in sorts_with_an_end(protocol).items():
         if sort in growing:
             found = f"this needs a last {sort}, but steps count upwards in {sort} without end"
             raise place.error(f"{found}; go through the nodes, or through a set of messages")
-
-
-def _sorts_with_an_end(protocol: ir.ProtocolIR) -> dict[Type, ir.Place]:
-    """A ring tells Z3 that an ordered sort ends. So does `max` over all of its elements."""
-    nodes, found = _nodes(protocol), {}
-    has_endless_sets = any(map(_may_fill_a_set, nodes))
-    for expr in (node for node in nodes if isinstance(node, ir.Expr)):
-        if ring_step(expr):
-            found[expr.type] = expr.place
-        if isinstance(expr, ir.ExtremumOver) and expr.operator == "max":
-            for binder in expr.binders:
-                is_set = isinstance(binder.domain, ir.SetDomain)
-                if _is_endless(binder) or (is_set and has_endless_sets):
-                    found |= dict.fromkeys(_ordered_in(binder.type), expr.place)
-    return found
-
-
-def _is_endless(binder: ir.Binder) -> bool:
-    return isinstance(binder.domain, ir.SortDomain) and bool(_ordered_in(binder.type))
-
-
-def _may_fill_a_set(node: object) -> bool:
-    """Whether a node can give a set endlessly many members."""
-    match node:
-        case ir.SetComprehension(binders=binders):
-            return any(map(_is_endless, binders))
-        case ir.ForEach(binder=binder):
-            return _is_endless(binder) and any(isinstance(n, ir.Insert) for n in ir.walk(node))
-        case ir.Binder(domain=ir.SubsetDomain() | ir.TypeDomain(), type=type_):
-            return bool(_ordered_in(type_))
-    return False
 
 
 def _check_stage(protocol: ir.ProtocolIR, theorem: Theorem, stage: Stage) -> None:
     place = stage.condition.helper.place
     for binder in stage.parameters:
         is_element = isinstance(binder.type, SortType | EnumType) or binder.type == BOOL
-        if not is_element or _ordered_in(binder.type):
+        if not is_element or ordered_in(binder.type):
             raise place.error(
                 f"the stage `{stage.name}` would have to be reached for each {binder.type}, and "
                 f"there may be no end of them; make `{binder.name}` a parameter of the theorem, "
@@ -156,7 +121,7 @@ def _check_rank(part: RankPart) -> None:
     if part.bound is not None and not (is_ordered and part.bound.helper.body.type == type_):
         found = f"`{helper.name}` cannot rise to `{part.bound.name}`"
         raise helper.place.error(f"{found}; let both return the same ordered sort")
-    is_finite_set = isinstance(type_, SetType) and not _ordered_in(type_)
+    is_finite_set = isinstance(type_, SetType) and not ordered_in(type_)
     if not (is_ordered or is_finite_set or type_ == BOOL):
         raise helper.place.error(
             f"the rank `{helper.name}` is a {type_}, which may not come to an end when it falls; "

@@ -15,7 +15,15 @@ import z3
 from model_check.prove.comparisons import Comparisons
 from model_check.prove.configurations import passes
 from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming
-from model_check.prove.extremes import FOUND, follows_in_ring, has_values, is_extreme, ring_step
+from model_check.prove.extremes import (
+    FOUND,
+    RingStep,
+    follows_in_ring,
+    has_values,
+    is_extreme,
+    ring_step,
+    wraps_in_ring,
+)
 from model_check.prove.sorts import (
     FALSE,
     Universe,
@@ -482,16 +490,20 @@ class Formulas(Comparisons):
             case ir.ExtremumOver(type=SortType()):
                 return self._extreme(expr, frame, naming)
             case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
-                if type_.name in universe.roomy:
-                    self.refuse(expr, f"a ring of {type_}, beside a value beyond its last element,")
-                x, zero = self.term(step.of, frame, naming), universe.zero(type_)
-                if step.forwards:
-                    return Scalar(
-                        type_, naming.the(x.sort(), lambda t: follows_in_ring(x, t, zero))
-                    )
-                return Scalar(type_, naming.the(x.sort(), lambda t: follows_in_ring(t, x, zero)))
+                return self._in_ring(step, type_, frame, naming)
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}` here")
+
+    def _in_ring(self, step: RingStep, sort: SortType, frame: Frame, naming: Naming) -> Value:
+        """A neighbour in a ring. The room beyond a sort is not a part of its ring."""
+        x, universe = self.term(step.of, frame, naming), self.universe
+
+        def fits(found: z3.ExprRef) -> z3.BoolRef:
+            pair = (x, found) if step.forwards else (found, x)
+            follows = follows_in_ring(*pair, wraps_in_ring(universe, *pair, universe.zero(sort)))
+            return fold_and([universe.inside(found), follows])
+
+        return Scalar(sort, naming.the(x.sort(), fits, fold_not(universe.inside(x))))
 
     def _extreme(self, expr: ir.ExtremumOver, frame: Frame, naming: Naming) -> Value:
         """The least or the greatest of many values."""

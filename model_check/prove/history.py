@@ -10,6 +10,7 @@ from __future__ import annotations
 from model_check.behaviour.edge import exceeding, growing_history
 from model_check.behaviour.history import ir_without_history, unread_history
 from model_check.behaviour.redefined import specs_of
+from model_check.prove.extremes import sorts_with_an_end
 from spec.language import Protocol, ir
 from spec.language.parser import with_sorts
 
@@ -20,7 +21,9 @@ def counters_of_their_own(protocol: ir.ProtocolIR) -> list[str]:
     if not growing:
         return []
     used = with_sorts(ir_without_history(protocol, unread_history(protocol))).sorts
-    return [name for name, sorts in growing.items() if sorts.isdisjoint(used)]
+    # A count that begins at the last element fits no size.
+    ending = {*used, *sorts_with_an_end(protocol)}
+    return [name for name, sorts in growing.items() if sorts.isdisjoint(ending)]
 
 
 def idle_history(protocol: ir.ProtocolIR, *also_read: ir.Expr) -> tuple[str, ...]:

@@ -18,6 +18,7 @@ from model_check.prove.obligations import Obligation, obligations_of
 from model_check.prove.prover import Discharge
 from spec.former_names import present_name
 from spec.language import IonianError, Protocol, ir
+from spec.language.edge.flow import continued
 from spec.language.errors import is_shipped
 
 
@@ -49,8 +50,36 @@ def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
             alike = _alike_actions(protocol.ir, base.ir)
             wanted = obligations_of(protocol)
             asked = {o: replace(o, action=alike.get(o.action, o.action)) for o in wanted}
-            return {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
+            found = {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
+            called = _called_actions(protocol.ir, base.ir)
+            several = (o for o in wanted if called.get(o.action, [])[1:])
+            return found | {o: _in_turn(o, called[o.action], hints) for o in several}
     return {}
+
+
+def _called_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, list[str]]:
+    """For each action of a user: the inherited ones that it calls with `super()`, in order."""
+    starts = {action.body[0].place: action.name for action in base.actions if action.body}
+    found = {}
+    for action in own.actions:
+        if not is_shipped(action.place.file):
+            places = (s.place for s, _ in continued(action.body))
+            found[action.name] = list(dict.fromkeys(starts[p] for p in places if p in starts))
+    return found
+
+
+def _in_turn(
+    obligation: Obligation, actions: Sequence[str], hints: Mapping[Obligation, Discharge]
+) -> Discharge:
+    """The hint for several steps in one. Each must keep the lemmas that the next one needs."""
+    needed, seconds = {obligation.lemma}, 0.0
+    for action in reversed(actions):
+        known = [hints[o] for name in needed if (o := Obligation(action, name)) in hints]
+        needed |= {name for hint in known for support in hint.support for name in support}
+        seconds += sum(hint.seconds for hint in known)
+    if not any(obligation.lemma in each for hint in hints.values() for each in hint.support):
+        needed.remove(obligation.lemma)  # it is about steps, so nothing can assume it
+    return Discharge(obligation, "unsat", seconds, (tuple(sorted(needed)),))
 
 
 def _alike_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, str]:

@@ -45,7 +45,7 @@ from model_check.prove.switched_off import (
 )
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError, ir
-from spec.language.errors import nearest_or
+from spec.language.errors import HistoryOverflow, nearest_or
 from spec.language.protocol import refresh
 from spec.language.types import SeqType
 
@@ -274,7 +274,11 @@ def search_small_scopes(
         return found
     lost = {p.name for p in whole.ir.properties} - {p.name for p in protocol.ir.properties}
     own = [p.name for p in whole.ir.safety_properties if not p.topic and p.name in (*names, *lost)]
-    beyond = cross_check(small_scopes(whole, without), Claim(own, history_fits=False), seed=seed)
+    try:
+        claim = Claim(own, history_fits=False)
+        beyond = cross_check(small_scopes(whole, without), claim, seed=seed)
+    except HistoryOverflow:
+        return found  # a map of history, which the proof leaves out, lacks a key
     return found if beyond.refutation is None else beyond
 
 

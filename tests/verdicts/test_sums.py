@@ -45,6 +45,44 @@ def test_the_mistake_is_found(command, violated, ionian):
     assert (status, f"VIOLATED {violated}" in text, "warning" in text) == (1, True, False), text
 
 
+BY_KEY = {
+    "import History": "import Map, History",
+    "History[Node]": "History[Map[Node, bool]]",
+    "= Node(0)": "= Map({n: False for n in Node})",
+    RECORDED: "self.first_silent[n + 1] = True",
+    "n < self.first_silent": "n >= 0",
+}
+
+
+@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 2", "induct"])
+def test_a_run_whose_history_lacks_a_key_is_not_green(command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_chain.py', BY_KEY)}:ChainProof")
+    assert (status, "answers_are_stored fails in a run" in text) == (3, True), text
+
+
+def test_a_count_from_the_end_of_its_own_sort_hides_no_step_from_z3(ionian, changed):
+    edits = {
+        "class Node(": "class Time(Ordered): pass\nclass Node(",
+        "silent: History[Node]": "silent: History[Time]; default_scope = Scope(node=3, time=2)",
+        "= Node(0)": "= Time(0)",
+        RECORDED: "if self.is_tail(n): self.first_silent = max(t for t in Time) + 1",
+        "n < self.first_silent": "self.first_silent >= 0",
+    }
+    status, text = ionian(f"prove {changed('sum_chain.py', edits)}:ChainProof --jobs 1")
+    assert (status, "no lemma can complete" in text) == (1, True), text
+
+
+@pytest.mark.parametrize(("test", "status"), [(">=", 0), (">", 1)])
+def test_a_ring_beside_a_value_beyond_its_end(test, status, ionian, changed):
+    edits = {
+        "import History": "import next_in_ring, History",
+        "self.stored |= {n}": "self.stored |= {next_in_ring(n), n + 1 - 1}",
+        "self.answered <= self.stored": f"all(next_in_ring(n) {test} 0 for n in self.stored)",
+    }
+    found, text = ionian(f"prove {changed('sum_chain.py', edits)}:Chain --jobs 1")
+    assert (found, "no lemma can complete" in text) == (status, bool(status)), text
+
+
 NEVER_LOST = {"self.lost = True": "pass"}
 READ_BY_A_STAGE = {"return self.at == self.to": "return self.at == self.to and self.asked >= 0"}
 FORWARD = "self.at = self.at + 1"
@@ -144,6 +182,7 @@ def test_a_run_with_history_beyond_the_scope_can_be_replayed(ionian, tmp_path):
     [
         ({}, 3, "the history `first_silent` does not fit"),
         ({'lemma("answers")': "witness", "lemma, ": "witness, "}, 0, "PROVED"),
+        (BY_KEY, 0, "PROVED"),
         ({"History[Node]": "Node"}, 2, "declare it as History[Node]"),
         ({"require(n in self.stored)": "require(n in self.stored and n + 1 in Node)"}, 0, "PROVED"),
         ({"n + 1)": "n + 1 - 1)", "all(n < self": "all(n <= self"}, 0, "PROVED"),
