@@ -53,17 +53,23 @@ def prove_with_inherited(load: Load, **options: Any) -> Proof:
     return replace(second, seconds=seconds, inherited=replace(inherited, dropped=dropped))
 
 
-def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
-    """The inherited lemmas without which a second attempt may succeed."""
-    lemmas = inherited.lemmas_in(proof.protocol)
+def unproved(proof: Proof) -> set[str]:
+    """The claims with an open obligation, and all that rest on them."""
     lost, more = set[str](), {outcome.obligation.lemma for outcome in proof.open}
-    if any(f.result == "sat" and f.obligation.lemma not in lemmas for f in proof.open):
-        return ()  # fewer lemmas cannot exclude that step
     while more - lost:
         lost |= more
         more = {
             f.obligation.lemma for f in proof.outcomes if any(map(lost.intersection, f.support))
         }
+    return lost
+
+
+def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
+    """The inherited lemmas without which a second attempt may succeed."""
+    lemmas = inherited.lemmas_in(proof.protocol)
+    lost = unproved(proof)
+    if any(f.result == "sat" and f.obligation.lemma not in lemmas for f in proof.open):
+        return ()  # fewer lemmas cannot exclude that step
     if set(proof.selection.lemmas) & set(lemmas):
         return ()
     if lost <= set(lemmas):

@@ -25,6 +25,7 @@ from model_check.prove.ledger import solver_version
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from model_check.prove.proof import Proof, scope_of
 from model_check.prove.prover import Discharge
+from proofs.inherited import unproved
 from spec.language import Protocol, ir
 from spec.language.errors import short_path
 
@@ -91,7 +92,11 @@ def _find_lemmas(proof: Proof) -> str:
     """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
     if proof.verdict != "not_proved" or proof.without or proof.without_lemmas or proof.stopped:
         return ""
-    if _inherited_lemmas(proof):
+    if lemmas := _inherited_lemmas(proof):
+        lost = unproved(proof).difference(lemmas)
+        if lost and lost <= {mapping.name for mapping in proof.protocol.ir.refinements}:
+            names = "".join(f'"{name}", ' for name in sorted(lost)).rstrip()
+            return f"since only a refinement is lost: dropped_refinements = ({names})"
         return "if there is none: add or restate a lemma (docs/write-a-variant.md)"
     obligations = [found.obligation for found in proof.open]
     facts = arithmetic_of(proof.protocol)

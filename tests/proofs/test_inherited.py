@@ -70,6 +70,31 @@ def test_a_new_action_gets_the_hints_of_the_one_that_it_calls(load_spec):
     assert new.support == old.support
 
 
+def test_two_steps_in_one_get_the_hints_of_both(load_spec):
+    text = """
+    def phase_2a(self, b: Ballot, v: Value, q: Quorum[Acceptor], a: Acceptor) -> None:
+        super().phase_2a(b, v, q)
+        super().phase_2b(a, Accept(b, v))
+"""
+    spec = load_spec(PAXOS + text).Mine
+    own, old = read_ledger(with_inherited(lambda: spec)), read_ledger(shipped_proof("paxos"))
+    (support,) = own[Obligation("phase_2a", "voting")].support
+    assert "voting" not in support
+    for name in ("phase_2a", "phase_2b"):
+        assert set().union(*old[Obligation(name, "voting")].support) <= set(support)
+
+
+@pytest.mark.long
+def test_the_report_says_if_only_a_refinement_is_lost(load_spec):
+    text = """
+    @action
+    def without_phase_1(self, v: Value) -> None:
+        require(all(m.ballot != 0 for m in self.accepts))
+        self.accepts |= {Accept(Ballot(0), v)}
+"""
+    assert 'dropped_refinements = ("voting",)' in prove(load_spec(PAXOS + text).Mine).report
+
+
 def test_a_variant_restates_and_drops_lemmas(load_spec):
     text = """
     dropped_lemmas = ("one_promise_per_ballot",)

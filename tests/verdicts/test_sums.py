@@ -60,6 +60,7 @@ def test_a_run_whose_history_lacks_a_key_is_not_green(command, ionian, changed):
     assert (status, "answers_are_stored fails in a run" in text) == (3, True), text
 
 
+@pytest.mark.slow
 def test_a_count_from_the_end_of_its_own_sort_hides_no_step_from_z3(ionian, changed):
     edits = {
         "class Node(": "class Time(Ordered): pass\nclass Node(",
@@ -72,6 +73,7 @@ def test_a_count_from_the_end_of_its_own_sort_hides_no_step_from_z3(ionian, chan
     assert (status, "no lemma can complete" in text) == (1, True), text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("test", "status"), [(">=", 0), (">", 1)])
 def test_a_ring_beside_a_value_beyond_its_end(test, status, ionian, changed):
     edits = {
@@ -79,7 +81,7 @@ def test_a_ring_beside_a_value_beyond_its_end(test, status, ionian, changed):
         "self.stored |= {n}": "self.stored |= {next_in_ring(n), n + 1 - 1}",
         "self.answered <= self.stored": f"all(next_in_ring(n) {test} 0 for n in self.stored)",
     }
-    found, text = ionian(f"prove {changed('sum_chain.py', edits)}:Chain --jobs 1")
+    found, text = ionian(f"prove {changed('sum_chain.py', edits)}:Chain --jobs 1 --timeout 0.3")
     assert (found, "no lemma can complete" in text) == (status, bool(status)), text
 
 
