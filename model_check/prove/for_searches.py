@@ -9,8 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-import z3
-
 from model_check.behaviour.edge import growing_history
 from model_check.behaviour.history import ir_without_history, unread_history
 from model_check.behaviour.quorum_notes import unmet
@@ -22,7 +20,7 @@ from model_check.prove.obligations import IMPLICATION, Encoding, Obligation, Que
 from model_check.prove.prover import Limits, Prover
 from spec.language import Protocol, SpecError, ir
 
-_SECONDS = 0.25
+_SECONDS = 0.5
 """The time for one query, in the solver's own steps. A hard proof is not worth the wait."""
 
 
@@ -69,7 +67,7 @@ def _holds(prover: Prover, claim: ir.Property, idle: frozenset[Obligation]) -> b
         own = tuple(name for name in usable if name == claim.name)
         supports = dict.fromkeys((own, usable, prover.everything(obligation)))
         for query in (*encoding.queries(obligation), *_undefined(encoding, claim, obligation)):
-            if not any(prover.check(query, each, _SECONDS) == z3.unsat for each in supports):
+            if not any(prover.confirms(query, each, _SECONDS) for each in supports):
                 return False
     return True
 
