@@ -6,6 +6,7 @@ import pytest
 
 from conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from conformance.raft.proof.members.obligations import SUFFIX
+from impl.raft.configurations import Configurations
 from ionian.cli.main import run
 from ionian.report.code_proof import CodeProofResult
 from tests.conformance.proof.editing import Edit, edited, prove_calls
@@ -48,7 +49,7 @@ def test_the_verdict_names_the_number_of_ids():
 
 
 @pytest.mark.slow
-def test_a_tick_that_reads_a_half_written_storage_is_refuted():
+def test_a_tick_that_reads_a_half_written_storage_is_refuted(monkeypatch):
     """As 0.3.0 had it: the method has another parameter than its summary."""
     guard = "if self.snapshot is not None:\n            return  # the caller"
     asks = "return self.configurations.forget_compacted(self._storage)  #"
@@ -57,6 +58,7 @@ def test_a_tick_that_reads_a_half_written_storage_is_refuted():
         if snapshot is None:
             return"""
     module = "raft.configurations"
+    monkeypatch.setattr(Configurations.forget_compacted, "__annotations__", {"storage": "Storage"})
     with edited(
         Edit("raft.log", guard, asks),
         Edit(module, "forget_compacted(self, snapshot", "forget_compacted(self, storage"),

@@ -82,7 +82,8 @@ class SceneWithMembers(Scene):
         rows = Rows.any("configurations")
         if now.is_symbolic:
             now.path.anchors |= {("", key_of(end)): end for end in (rows.first, rows.last)}
-        self.fields.log = {**fields.LOG, "configurations": _Any(table_of(rows))}
+        table = table_of(rows, self.templates.node.log.configurations)
+        self.fields.log = {**fields.LOG, "configurations": _Any(table)}
         return super()._any_node(leads)
 
     def assume_invariant(self) -> World:

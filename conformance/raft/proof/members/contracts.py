@@ -50,6 +50,12 @@ def _holds_just(ids: Sequence[int], found: tuple[int, ...], wanted: Flags) -> bo
     return all_of(type_of(found) is tuple, len(found) == sum(wanted), has_them)
 
 
+def _show(thing: object) -> None:
+    """The text of a summary runs no code. So the real one must raise and change nothing."""
+    for show in (repr, str):
+        result(show, thing)
+
+
 def members(nodes: int) -> None:
     """`Members` keeps its groups, and `nodes` has all their ids."""
     ids, groups = _any_groups(nodes)
@@ -60,6 +66,7 @@ def members(nodes: int) -> None:
     count = resolve(one_of("groups", 4, 3, 2, 1))
     now.run.assume(not any_of(*sum(groups[count:], ())))
     made = frozen(result(Members, *given[:count], quietly=False))
+    _show(made)
     held = fields_of(made)
     is_kept = tuple(held) == Groups._fields and same(tuple(held.values()), tuple(given))
     now.run.claim("`Members` keeps its four groups.", is_kept)
@@ -78,6 +85,7 @@ def quorums(nodes: int) -> None:
     if not given[1] and flag("has one argument"):
         del given[1]
     voters = frozen(result(Voters, *given, quietly=False))
+    _show(voters)
     has_them = _holds_just(ids, voters.nodes, summaries.deciding(groups))
     now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
     now.run.claim(_QUORUM, voters.majority == len(given[0]) // 2 + 1)

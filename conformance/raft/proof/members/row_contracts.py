@@ -14,8 +14,8 @@ from conformance.raft.proof.members.rows import (
     commands_of,
     describe,
     is_summarized,
+    plain_fields,
     rows_in,
-    table_of,
 )
 from conformance.raft.proof.members.summaries import (
     AnyMembers,
@@ -55,9 +55,21 @@ _KEEPS = "`Configurations` keeps just the configurations that were added and not
 class _Table:
     """A real object. The Frame of a loop and the calls share it."""
 
-    def __init__(self, encoding: Encoding, real: Configurations) -> None:
+    def __init__(self, encoding: Encoding) -> None:
         self.encoding = encoding
-        self.real = real
+        self.objects = Objects(encoding.ids)
+        self.real = self._new = result(Configurations, decoded(encoding.first).voters)
+
+    @property
+    def shaped(self) -> Shaped:
+        return Shaped(self.real, _FIELDS, self._new)
+
+    def become_any(self, rows: Rows) -> None:
+        """Any object with these rows. A further field, such as a counter, has any value."""
+        given = _any_fields("lists") if now.is_symbolic else plain_fields(rows)
+        self.real = self.objects.any(frozen(self._new), _FIELDS, "", **given)
+        if now.is_symbolic:
+            self.assume(rows)
 
     def has(self, rows: Rows) -> Facts:
         """That the lists hold just these rows, and that the other fields repeat the last."""
@@ -89,7 +101,7 @@ class _Table:
             now.run.define(fact)
 
     def claim(self, rows: Rows) -> None:
-        Objects().check(Shaped(self.real, _FIELDS, self.real))
+        self.objects.check(self.shaped)
         if now.is_symbolic:
             for fact in self.has(rows):
                 now.run.claim(_KEEPS, fact)
@@ -143,6 +155,7 @@ class _Storing(Frame):
         self._done = number("rounds so far", 0, self._rounds)
         fields = _any_fields("stored").items()
         free = {renew(self._table.real, name, value) for name, value in fields}
+        free |= self._table.objects.forget(self._table.shaped, "")
         now.path.universals.clear()  # those about the earlier lists would only cost time
         self._table.assume(self._rows())
         return lambda thing, name: (id(thing), name) in free
@@ -227,20 +240,14 @@ CALLS = {
 def configurations(nodes: int) -> None:
     """The constructor, and each method with a summary, from any sorted lists."""
     encoding = any_encoding(nodes)
-    name = resolve(one_of("method", "", *CALLS))
+    table, name = _Table(encoding), resolve(one_of("method", "", *CALLS))
     if not name:
-        made = result(Configurations, decoded(encoding.first).voters, quietly=False)
-        _Table(encoding, made).claim(Rows(lambda _: encoding.first, 0, 0))
+        table.claim(Rows(lambda _: encoding.first, 0, 0))
         return
+    if now.is_symbolic and not is_summarized(name):
+        raise Undecided(f"`Configurations.{name}` differs from its summary", _ADVICE)
     rows = Rows.any("configurations")
-    if now.is_symbolic:
-        if not is_summarized(name):
-            raise Undecided(f"`Configurations.{name}` differs from its summary", _ADVICE)
-        table = _Table(encoding, build(Configurations, **_any_fields("lists")))
-        now.path.writes.allow(table.real)
-        table.assume(rows)
-    else:
-        table = _Table(encoding, table_of(rows))
+    table.become_any(rows)
     now.run.show("state", lambda: describe(table.real))
     wanted = CALLS[name](table, rows, NUMBER.any("given index"))
     now.run.show("after", lambda: describe(table.real))

@@ -9,7 +9,6 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from functools import cache
 from itertools import pairwise
 from typing import Any, NoReturn, cast
 
@@ -34,6 +33,7 @@ from model_check.symbolic.values.lists import items_of
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
 from model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
+from model_check.symbolic.values.writes import fields_of
 
 _ROW = terms.variable(terms.Int, "each row")
 _FIELD = "the rows"
@@ -105,16 +105,21 @@ def string_of(members: Members) -> bytes:
 # --- From rows to objects, and back
 
 
-def table_of(rows: Rows) -> Configurations:
-    """A replay gets the real class."""
+def table_of(rows: Rows, new: Configurations) -> Configurations:
+    """A replay gets the real class, with any further field as in a new object."""
     if now.is_symbolic:
         return cast("Configurations", AnyConfigurations(rows))
+    return build(Configurations, **fields_of(new) | plain_fields(rows))
+
+
+def plain_fields(rows: Rows) -> dict[str, object]:
+    """The fields of the real class in a replay."""
     indexes = [i for i in range(rows.first, rows.last + 1) if is_marked(rows.read(i))]
     members = [cast("Members", members_in(rows.read(i))) for i in indexes]
     latest = members[-1]
     voters = Voters(latest.voters, latest.old_voters)
     lists = {"_indexes": indexes, "_members": members}
-    return build(Configurations, **lists, index=rows.last, latest=latest, voters=voters)
+    return {**lists, "index": rows.last, "latest": latest, "voters": voters}
 
 
 def rows_in(table: Configurations | AnyConfigurations) -> Rows:
@@ -186,7 +191,7 @@ class AnyConfigurations(hooks.Trusted):
         if name == "latest":
             return getattr(self, _FIELD)[-1]
         if is_summarized(name):
-            return getattr(Methods(self), name)
+            return _Summary(self, name)
         return own_attribute(Configurations, self, name)
 
 
@@ -197,18 +202,27 @@ def new_configurations(first_voters: tuple[int, ...]) -> AnyConfigurations:
 
 
 def is_summarized(name: str) -> bool:
-    """Whether a method has a summary with its parameters."""
+    """Whether a method has a summary with the types of its parameters."""
     summary, real = vars(Methods).get(name), getattr(Configurations, name, None)
     if name.startswith("_") or summary is None or not inspect.isfunction(real):
         return False
     now.path.search.dependencies.add(f".{name}")
-    takes_any = bool(real.__code__.co_flags & inspect.CO_VARARGS)
-    return takes_any or _parameters(summary.__code__) == _parameters(real.__code__)
+    return [*summary.__annotations__.values()] == [*real.__annotations__.values()]
 
 
-@cache
-def _parameters(code: Any) -> list[str]:
-    return inspect.getargs(code).args[1:]
+@dataclass
+class _Summary(hooks.Trusted):
+    """One of `Methods`, under the names that the real method gives its parameters."""
+
+    table: AnyConfigurations
+    name: str
+
+    def __call__(self, *given: object, **named: object) -> object:
+        real = inspect.signature(getattr(Configurations, self.name))
+        bound = real.bind(Methods(self.table), *given, **named)
+        if bound.kwargs:
+            raise Undecided(f"these keywords of `{self.name}` have no model")
+        return getattr(Methods, self.name)(*bound.args)
 
 
 def _of(kind: type, value: Any) -> Any:

@@ -149,6 +149,10 @@ class AnyMembers(Term):
             return _group(getattr(_groups(self), name))
         return own_attribute(Members, self, name)
 
+    def __bool__(self) -> bool:
+        _demand(not (hasattr(Members, "__bool__") or hasattr(Members, "__len__")), "`is None`")
+        return True
+
     def encode(self) -> bytes:
         """The command of an entry."""
         return _encoding().encoded(string_in(self))
