@@ -203,7 +203,7 @@ class Scene(Frame):
     def write(self, name: str) -> None:
         """`ready` hands out the state and the messages that rest on it. `advance` loses nothing."""
         machine = self.w.machine
-        state, disk, is_idle = machine.state, on_disk(machine), is_none(machine._handed_over)
+        disk, is_idle = on_disk(machine), is_none(machine._handed_over)
         if name != "ready":
             self.change(getattr(machine, name), may_raise=(UsageError,))
             return
@@ -212,7 +212,8 @@ class Scene(Frame):
         if not isinstance(ready, Refused):
             claim_declared(ready, Ready)
             disk = disk if is_none(ready.state) else ready.state
-            now.run.claim("A Ready brings the present state to the disk.", same(disk, state))
+            is_written = same(disk, machine.state)  # `ready` itself may have taken a step
+            now.run.claim("A Ready brings the present state to the disk.", is_written)
             is_new = machine._outbox is not self.box and is_empty(machine._outbox)
             now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
             now.run.claim(

@@ -22,7 +22,7 @@ SCOPE = Scope(
         ),
         "acceptor": """Acceptor(state) Acceptor.step Acceptor.has_ready Acceptor.ready
             Acceptor.advance AcceptorState.max_bal AcceptorState.max_vote Ready.state
-            Ready.messages Prepare.* Accept.*""",
+            Ready.messages Prepare.* Accept.* *.step(message:Message)""",
         "proposer": """Proposer(state) Proposer.step Proposer.propose Proposer.tick
             Proposer.has_ready Proposer.ready Proposer.advance ProposerState.round Promise.*
             Nack.* Config.is_quorum majority majority(acceptors:* Ballot.round Ballot.proposer
@@ -50,7 +50,7 @@ SCOPE = Scope(
         Limit(
             "quorums other than majorities",
             "The random runs test them.",
-            "Config.quorums explicit explicit(quorums) weighted weighted(*",
+            "Config.quorums explicit explicit(* weighted weighted(*",
         ),
         Limit("progress and timers", "A machine that never answers is safe."),
     ),

@@ -73,7 +73,7 @@ SCOPE = Scope(
         "start": """Raft Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
             MemoryStorage.first_index MemoryStorage.last_index MemoryStorage.term
             MemoryStorage.entries""",
-        "step": "Raft.step",
+        "step": "Raft.step Raft.step(message:Message)",
         "ready": """Raft.ready Ready.soft_state Ready.hard_state Ready.snapshot Ready.entries
             Ready.messages Ready.messages_after_write Ready.committed Ready.read_states
             Ready.members SoftState.role SoftState.leader HardState.current_term
@@ -104,7 +104,7 @@ SCOPE = Scope(
             "These methods are for the modules of the core.",
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
-            Raft.become_follower(* Raft.take_role(*""",
+            Raft.become_follower(* Raft.take_role(* Raft.send(* Raft.send_after_write(*""",
         ),
         Limit(
             "all nodes have the same voters, with distinct ids from 1 to 2^63 - 1",

@@ -6,8 +6,11 @@ No path runs the import of a module. A proof sees only the values that it has le
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from functools import lru_cache
+from pathlib import Path
+from typing import NamedTuple
 
 _ALWAYS_ALIKE = {
     "abc", "bisect", "collections", "dataclasses", "enum", "functools", "itertools", "json",
@@ -16,32 +19,63 @@ _ALWAYS_ALIKE = {
 _BUILT_IN = {"open", "input", "hash", "id", "eval", "exec", "__import__", "__debug__"}
 
 
+class Use(NamedTuple):
+    """A name that comes from another library."""
+
+    name: str
+    file: str
+    line: int
+
+
+class _Part(NamedTuple):
+    """A function, a class, or the import of a module. The last has an empty name."""
+
+    name: str
+    calls: set[str]
+    uses: list[Use]
+
+
+def read_from_outside(files: Iterable[str], package: str) -> Use | None:
+    """What the import of some modules uses. A call counts for each definition with its name."""
+    parts = []
+    for file in files:
+        with suppress(OSError, SyntaxError, ValueError):  # its functions are then refused
+            parts += _parts_in(Path(file).read_bytes(), file, package)
+    called = {""}
+    while more := {name for part in parts if part.name in called for name in part.calls} - called:
+        called |= more
+    return next((use for part in parts if part.name in called for use in part.uses), None)
+
+
 @lru_cache(maxsize=256)
-def read_from_outside(text: bytes, package: str) -> ast.Name | None:
-    """A name of another library that a module uses during its import."""
+def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
     tree = ast.parse(text)
-    foreign = set(_BUILT_IN)
+    foreign, parts = set(_BUILT_IN), []
+    bodies = [("", _evaluated_with(tree))]
     for node in ast.walk(tree):
-        if isinstance(node, ast.Import | ast.ImportFrom) and not getattr(node, "level", 0):
-            for alias in node.names:
-                library = getattr(node, "module", alias.name).partition(".")[0]
-                if library != package and library not in _ALWAYS_ALIKE:
-                    foreign.add(alias.asname or alias.name.partition(".")[0])
-    functions = {node.name: node for node in tree.body if isinstance(node, ast.FunctionDef)}
-    waiting: list[ast.AST] = [tree]
-    while waiting:
-        node = waiting.pop()
-        match node:
-            case ast.Name(name, ast.Load()) if name in foreign:
-                return node
-            case ast.Call(ast.Name(name)) if name in functions:
-                waiting += functions.pop(name).body
-        waiting += _evaluated_with(node)
-    return None
+        if isinstance(node, ast.FunctionDef | ast.ClassDef):
+            bodies.append((node.name, ast.walk(node)))
+        for alias in node.names if isinstance(node, ast.Import | ast.ImportFrom) else ():
+            name = alias.asname or alias.name.partition(".")[0]
+            source = package if getattr(node, "level", 0) else getattr(node, "module", alias.name)
+            parts.append(_Part(name, {alias.name}, []))
+            if source.partition(".")[0] not in (package, *_ALWAYS_ALIKE):
+                foreign.add(name)
+    for name, nodes in bodies:
+        parts.append(part := _Part(name, set(), []))
+        for node in nodes:
+            match node:
+                case ast.Name(used, ast.Load()) if used in foreign:
+                    part.uses.append(Use(used, file, node.lineno))
+                case ast.Call(ast.Name(callee) | ast.Attribute(_, callee)):
+                    part.calls.add(callee)
+    return parts
 
 
 def _evaluated_with(node: ast.AST) -> Iterator[ast.AST]:
     later = [getattr(node, "annotation", None), getattr(node, "returns", None)]
     if isinstance(node, ast.FunctionDef):
         later += node.body
-    return (child for child in ast.iter_child_nodes(node) if child not in later)
+    yield node
+    for child in ast.iter_child_nodes(node):
+        yield from () if child in later else _evaluated_with(child)

@@ -13,8 +13,7 @@ import re
 import sys
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
-from pathlib import Path
+from contextlib import contextmanager
 from types import (
     BuiltinFunctionType,
     CodeType,
@@ -93,6 +92,7 @@ class Program(hooks.Program):
         self._seen: dict[int, tuple[object, int]] = {}
         self._outline = hashlib.sha256()
         self._files: set[str] = set()
+        self._modules: list[str] = []
         self._sources: dict[str, Source] = {}
         self._rewritten: dict[FunctionType, Rewritten] = {}
         self._merges: dict[int, bool] = {}
@@ -102,6 +102,9 @@ class Program(hooks.Program):
         found = pkgutil.walk_packages(getattr(root, "__path__", []), f"{package}.")
         for name in [package, *sorted(module.name for module in found)]:
             self._visit(importlib.import_module(name), name)
+        if used := read_from_outside(self._modules, package.partition(".")[0]):
+            reason = f"the import uses `{used.name}`, so a constant may differ in another process"
+            self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self.outline = self._outline.hexdigest()
         """A digest of everything but the functions."""
 
@@ -215,10 +218,7 @@ class Program(hooks.Program):
         if not file.endswith(".py"):
             advice = "prove the source that it was compiled from"
             self.obstacle = Undecided(f"{short_path(file)} is compiled", advice)
-        with suppress(OSError, SyntaxError, ValueError):  # its functions are then refused
-            if used := read_from_outside(Path(file).read_bytes(), self.package.partition(".")[0]):
-                reason = f"the import uses `{used.id}`, so a constant may differ in another process"
-                self._refuse(reason, f"{short_path(file)}:{used.lineno}")
+        self._modules.append(file)
         return self._members(module.__name__, vars(module))
 
     def _function(self, function: FunctionType) -> list[tuple[str, object]]:

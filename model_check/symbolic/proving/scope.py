@@ -198,9 +198,7 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
     members = {key: value for base in bases for key, value in vars(base).items()}
     if is_own(members.get("__init__")):
         yield from _with_keywords(name, members["__init__"])
-    for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
-        yield f"{name}.{field.name}", cls
-    for key in getattr(cls, "_fields", ()):
+    for key in getattr(cls, "__dataclass_fields__", getattr(cls, "_fields", ())):
         yield f"{name}.{key}", cls
     for key, member in members.items():
         value = getattr(member, "__func__", member)
@@ -220,8 +218,16 @@ def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple
     for each in inspect.signature(function, follow_wrapped=False).parameters.values():
         if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             yield f"{name}({each.name})", function
-        elif _OF_SEVERAL_CLASSES.search(str(each.annotation)):
+        if _takes_several_classes(each, getattr(function, "__globals__", {})):
             yield f"{name}({each.name}:{each.annotation})".replace(" ", ""), function
+
+
+def _takes_several_classes(parameter: inspect.Parameter, names: Mapping[str, object]) -> bool:
+    written = str(parameter.annotation)
+    if parameter.default is None:
+        written = written.removesuffix(" | None")
+    is_alias = get_origin(names.get(written)) not in (None, list, Callable)
+    return is_alias or _OF_SEVERAL_CLASSES.search(written) is not None
 
 
 def _place_of(source: Any) -> str:

@@ -322,6 +322,17 @@ WITH_THE_CALLER = [
         "the value of its client",
     ),
     Mistake(
+        "`ready` begins a ballot after it has taken the state",
+        Edit(
+            "paxos.machine",
+            "        self._handed_over = Ready(",
+            "        if self.ballot: self._phase_1a()\n        self._handed_over = Ready(",
+        ),
+        "proposer, ready",
+        "the present state to the disk",
+        nodes=1,
+    ),
+    Mistake(
         "a proposer makes a value up",
         Edit("paxos.proposer", "else self._value", 'else b""'),
         "proposer, Promise",

@@ -42,10 +42,12 @@ def _new(self, force=False):
     pass
 
 
-def _wider(self, target: int | None):
+def _wider(self, target: int | None, key: _KEY, rest: int | str | None = None):
     pass
 
 
+_KEY = bytes | str
+_PASSED = dataclasses.make_dataclass("Config", [("solo", dataclasses.InitVar[bool], False)])
 _LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Ready,))
 
 
@@ -59,6 +61,9 @@ _LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Read
         (impl.raft, "reset", _new, "reset"),
         (impl.raft, "reset", partial(_new), "reset"),
         (Raft, "read", _wider, "Raft.read(target:int|None)"),
+        (Raft, "read", _wider, "Raft.read(key:_KEY)"),
+        (Raft, "read", _wider, "Raft.read(rest:int|str|None)"),
+        (impl.raft, "Config", _PASSED, "Config.solo"),
         (impl.raft, "Ready", _LARGER, "Ready.discard"),
     ],
 )
