@@ -112,6 +112,7 @@ class Bench:
         planned = [*self._watched.plan(run.seed, run.nodes)][run.position]
         self._shared.empty_caches()
         outcome = found.outcome = self._watched.make(planned)
+        behaviour.recording = None  # it would keep the whole run from being freed while young
         found.differing = behaviour.differing
         self.runs_its_files &= not self._shared.has_changed()
         # A change of behaviour is often undone, and the earlier tape then fits again.

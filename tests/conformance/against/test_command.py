@@ -58,7 +58,9 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
     host, file = "impl/host/paxos_host.py", tmp_path / "result.json"
 
     def check():
-        found = repository.ionian(f"refine impl paxos --against HEAD --seed 2 --json {file}")
+        found = repository.ionian(
+            f"refine impl paxos --against HEAD --seed 2 --nodes 2 --json {file}"
+        )
         result = json.loads(file.read_text())
         assert all(rung["name"] in found.errors for rung in result["against"]["rungs"])
         return found.status, result["verdict"], {*result["against"]["settled"]}
