@@ -15,7 +15,6 @@ import click
 from ionian.cli.common import byte_size, stats_option
 from ionian.cli.dominoes import show_dominoes
 from ionian.cli.files import json_option, output_option, write_json
-from ionian.cli.prove_progress import explain, list_stages, prove_theorems
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.cli.why import Explainer
 from ionian.former.options import resume_option, smt_option
@@ -203,20 +202,11 @@ def prove(
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
     if of_progress:
+        from ionian.cli.prove_progress import prove_theorems  # noqa: PLC0415  # another engine
+
         run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
         return run(spec, theorems=lemmas, without=without, json_file=json_file)
-    load = functools.partial(find_proof, spec)
-    more_may_follow = bool(lemmas) and not actions  # those of the lemmas that the proof has used
-    with live_line(console(stderr=True), "starting the solvers") as show:
-        progress = _counting(show, more_may_follow)
-        proof = prove_named(
-            load,
-            selection=Selection(lemmas, actions),
-            without=without,
-            limits=limits,
-            jobs=workers,
-            progress=progress,
-        )
+    proof = _prove_safety(spec, Selection(lemmas, actions), without, limits, workers)
     write_json(json_file, proof.to_json())
     if graph_file is not None or smt_folder is not None:
         _write_files(proof, graph_file, smt_folder)
@@ -226,9 +216,27 @@ def prove(
     return EXIT_STATUS[proof.verdict]
 
 
+def _prove_safety(
+    spec: str, selection: Selection, without: tuple[str, ...], limits: Limits, jobs: int
+) -> Proof:
+    # The obligations of the lemmas that the proof has used may follow.
+    more_may_follow = bool(selection.lemmas) and not selection.actions
+    with live_line(console(stderr=True), "starting the solvers") as show:
+        return prove_named(
+            functools.partial(find_proof, spec),
+            selection=selection,
+            without=without,
+            limits=limits,
+            jobs=jobs,
+            progress=_counting(show, more_may_follow),
+        )
+
+
 def _explain(asked: Explainer, name: str, of_progress: bool) -> int:
     if not of_progress:
         return asked.list_names() if name == _ALL_LEMMAS else asked.explain(name)
+    from ionian.cli.prove_progress import explain, list_stages  # noqa: PLC0415  # another engine
+
     if name == _ALL_LEMMAS:
         return list_stages(asked.spec, asked.json_file)
     return explain(asked.spec, name, asked.limits, asked.json_file)

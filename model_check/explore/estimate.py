@@ -10,9 +10,9 @@ it was too early to say.
 from __future__ import annotations
 
 from collections.abc import Sequence
-
-import numpy as np
-import numpy.typing as npt
+from itertools import pairwise
+from math import exp, log
+from statistics import linear_regression
 
 DISK_BYTES = 16
 """What a saved search keeps on disk for each state."""
@@ -28,9 +28,9 @@ def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, 
     """The least and the greatest number of states to expect, in all or up to a depth; None if it is
     too early to say.
     """
-    if len(levels) < _FEWEST_LEVELS:
+    if len(levels) < _FEWEST_LEVELS or 0 in levels:
         return None
-    growth = np.diff(np.log(levels))
+    growth = [log(later / earlier) for earlier, later in pairwise(levels)]
     totals = [
         _total(levels, growth, max(4, int(len(growth) * share)), max_depth) for share in _SHARES
     ]
@@ -40,14 +40,14 @@ def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, 
 
 
 def _total(
-    levels: Sequence[int], growth: npt.NDArray[np.float64], count: int, max_depth: int | None
+    levels: Sequence[int], growth: Sequence[float], count: int, max_depth: int | None
 ) -> float:
     """All states, if growth goes on along the line through its last `count` values."""
-    slope, start = np.polyfit(np.arange(len(growth) - count, len(growth)), growth[-count:], 1)
+    slope, start = linear_regression(range(len(growth) - count, len(growth)), growth[-count:])
     total, size, step = float(sum(levels)), float(levels[-1]), len(growth)
     while 1 < size < _LARGEST and (max_depth is None or step < max_depth):
         if max_depth is None and slope >= 0 and slope * step + start >= 0:
             return _LARGEST * 2
-        size *= float(np.exp(slope * step + start))
+        size *= exp(slope * step + start)
         total, step = total + size, step + 1
     return total

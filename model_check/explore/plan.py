@@ -11,7 +11,7 @@ from model_check.behaviour.history import unread_history
 from model_check.behaviour.verdict import check_names, properties_of
 from model_check.explore.audit.reference import is_affordable
 from model_check.explore.contract import Options, Save
-from model_check.explore.liveness.check import wanted
+from model_check.explore.liveness.wanted import wanted
 from model_check.explore.reduction.covering import obstacle
 from model_check.explore.reduction.locality import NotLocal, Unsuited
 from model_check.explore.reduction.message_sets import hindrances, received_sets

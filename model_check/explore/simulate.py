@@ -22,7 +22,7 @@ from model_check.behaviour.verdict import EngineResult, Verdict, check_names, co
 from model_check.explore.audit.reference import AuditError
 from model_check.explore.check import ENGINES
 from model_check.explore.contract import Progress, interruptible, with_some_engine
-from model_check.explore.liveness.graph import temporal
+from model_check.explore.liveness.wanted import temporal
 from model_check.explore.random_walks import Task, Walked
 from model_check.explore.random_walks import walk as walk_by_interpreter
 from model_check.explore.search_caveats import UNAUDITED

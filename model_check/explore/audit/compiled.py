@@ -11,7 +11,7 @@ from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
 from model_check.explore.audit.reference import AuditError, Reference, weight
 from model_check.explore.interpreter import Permutation, permutations, permute
-from model_check.explore.liveness.graph import temporal
+from model_check.explore.liveness.wanted import temporal
 from model_check.explore.reduction.messages import only_sends
 from spec.language import IonianError, State, Step
 

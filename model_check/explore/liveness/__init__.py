@@ -46,5 +46,6 @@ reductions. A bounded search does not check liveness, and its verdict names the 
 Also in this folder:
 
 - `check.py`: checks the temporal properties of a protocol.
+- `wanted.py`: says which of them a search checks.
 - `cycles.py`: algorithms on graphs.
 """

@@ -12,43 +12,11 @@ from model_check.behaviour.fairness import Fairness
 from model_check.behaviour.progress import doing
 from model_check.explore import interpreter
 from model_check.explore.contract import Options, Outcome, end_after, ending_in_order
-from model_check.explore.liveness.graph import Graph, interpreted_graph, temporal
+from model_check.explore.liveness.graph import Graph, interpreted_graph
 from model_check.explore.liveness.lasso import replay, taken
 from model_check.explore.liveness.search import Search
-from spec.language import IonianError, Protocol
-
-
-def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
-    """The temporal properties to check.
-
-    None if the search is reduced or bounded. Raises IonianError if one was asked for by name
-    nevertheless.
-    """
-    names = tuple(
-        p.name
-        for p in temporal(protocol)
-        if options.properties is None or p.name in options.properties
-    )
-    Fairness(protocol, options.unfair)  # raises its errors before a long search
-    hinders = {
-        "--symmetry": options.symmetry,
-        "--eager": options.eager,
-        "--max-depth": options.max_depth is not None,
-        "--constraint": bool(options.constraints),
-        "--from": options.start is not None,
-    }
-    found = [option for option, used in hinders.items() if used]
-    if found and names and options.properties is not None:
-        raise IonianError(
-            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. "
-            f"Leave {found[0]} out."
-        )
-    if options.unfair and (found or not names):
-        raise IonianError(
-            "--unfair is about liveness, and this search checks none. "
-            f"Leave {found[0] if names else '--unfair'} out."
-        )
-    return () if found else names
+from model_check.explore.liveness.wanted import temporal
+from spec.language import Protocol
 
 
 def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...]) -> Outcome:

@@ -15,7 +15,8 @@ from model_check.behaviour.endless import instances
 from model_check.behaviour.evaluation import attempts
 from model_check.behaviour.fairness import Fairness
 from model_check.explore.liveness import cycles
-from spec.language import Protocol, State, ir
+from model_check.explore.liveness.wanted import temporal
+from spec.language import Protocol, State
 from spec.language.errors import LeavesScope
 
 Numbers = npt.NDArray[np.signedinteger[Any]]
@@ -51,11 +52,6 @@ class Graph:
     def size(self) -> int:
         """The number of states."""
         return len(self.truth)
-
-
-def temporal(protocol: Protocol) -> tuple[ir.Property, ...]:
-    """The temporal properties of a protocol."""
-    return tuple(p for p in protocol.ir.properties if p.kind in ir.TEMPORAL)
 
 
 def interpreted_graph(

@@ -10,7 +10,7 @@ from model_check.behaviour.evaluation import TYPE_INVARIANT, abstraction
 from model_check.behaviour.fairness import Fairness
 from model_check.explore.contract import BY_STUTTER, NotCompilable, Options
 from model_check.explore.liveness import cycles
-from model_check.explore.liveness.graph import temporal
+from model_check.explore.liveness.wanted import temporal
 from model_check.explore.native.compiling import kernel, orders, runtime, walk_kernel, wide_kernel
 from model_check.explore.native.generating.actions import BEFORE, NEXT, define, write_actions
 from model_check.explore.native.generating.dead_messages import tables, write_forgetting

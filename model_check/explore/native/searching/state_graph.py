@@ -11,7 +11,8 @@ from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness
 from model_check.explore import memory
 from model_check.explore.contract import NotCompilable, Options
-from model_check.explore.liveness.graph import Graph, temporal
+from model_check.explore.liveness.graph import Graph
+from model_check.explore.liveness.wanted import temporal
 from model_check.explore.native.compiling import kernel
 from model_check.explore.native.searching.engine import generating
 from model_check.explore.native.searching.explorer import Buffers, Explorer
