@@ -15,12 +15,13 @@ from spec.language.values import rule_id
 
 
 def print_definition(out: Console, found: Defined) -> None:
-    """Print each text with its docstring below it, so that the words stay on the screen."""
+    """Print a definition in words and in Python, then its rules and its users."""
     for text in found.texts:
-        print_source(out, text.source.splitlines())
         put(out, f"{found.name}  ({text.place})", 0, style="bold")
         for paragraph in filter(None, text.doc.split("\n\n")):
             put(out, " ".join(paragraph.split()), 0, first=2)
+        out.print()
+        print_source(out, text.source.splitlines())
         out.print()
     if found.is_history:
         put(out, "This is a history variable: it records what happened, and no guard reads it.", 0)

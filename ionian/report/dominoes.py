@@ -22,8 +22,8 @@ def print_dominoes(out: Console, found: Dominoes) -> None:
     for step, names in found.by_step().items():
         leading = [name for name in names if name in chain] if chain[1:] else names
         aside = ", ".join(abridged([name for name in names if name not in leading], _MOST_ASIDE))
-        text = f"{', '.join(leading)}; also {aside}" if leading and aside else ", ".join(leading)
-        put(out, f"step {step:>2}  {text or aside}", 9, first=2)
+        text = "; ".join(filter(None, (", ".join(leading), aside and f"also {aside}")))
+        put(out, f"step {step:>2}  {text}", 9, first=2)
     if not found.is_whole:
         step = len(found.run.steps) + 1
         put(out, f"The proof's history cannot follow step {step}; later falls are unknown.", 0)

@@ -21,7 +21,6 @@ from spec.language.values import rule_id
 
 _NARROWEST = 16
 """The least number of columns for the text in a table."""
-_SHORT_CELL = 8
 
 
 def print_property(out: Console, card: PropertyCard, *, details: bool = False) -> None:
@@ -52,9 +51,9 @@ def print_paragraph(out: Console, text: str) -> None:
 
 
 def _print_argument(out: Console, card: PropertyCard) -> None:
-    rows = [["", "the argument", "paper", "its lemma"]]
+    rows = [["", "the argument, claim by claim", "paper", "its lemma"]]
     for number, claim in enumerate(card.record.argument, start=1):
-        paper = claim.paper.replace("steps ", "steps\n")
+        paper = claim.paper.replace(", ", ",\n")
         rows.append([f"{number}", claim.says, paper, "\n".join(claim.lemmas) or "none"])
     _print_table(out, rows, wrapped=1)
 
@@ -73,14 +72,15 @@ def _print_rules(out: Console, card: PropertyCard) -> None:
     folder = f"{folders.pop().as_posix()}/" if len(folders) == 1 else ""
     rows = [["for", "the rule", "spec line", f"code {folder}"]]
     for rule, found in places.items():
-        lines = ",".join(str(place.line) for place in found.spec) or "assumed"
+        numbers = [str(place.line) for place in found.spec]
+        lines = ",\n".join(",".join(numbers[at : at + 2]) for at in range(0, len(numbers), 2))
         claims = ",".join(map(str, record.claims_with(rule)))
         code = "\n".join(place.removeprefix(folder) for place in _by_file(found.code))
-        rows.append([claims, f'"{rule}"', textwrap.fill(lines, _SHORT_CELL), code])
+        rows.append([claims, f'"{rule}"', lines or "assumed", code])
     if places:
         _print_table(out, rows, wrapped=1)
     if record.builds_on:
-        put(out, f"It also needs the rules of {listed(record.builds_on)}.", 0)
+        put(out, f"The argument also uses the rules of {listed(record.builds_on)}.", 0)
     if record.in_code is not None:
         near = ", ".join(_by_file(card.places_of(record.in_code.near).code))
         put(out, f"Code: {record.in_code.says}{f' ({near})' if near else ''}.", 0)
@@ -97,7 +97,9 @@ def print_story(out: Console, run: StoryRun, *, with_claims: bool = True) -> Non
     """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
     rows = [["step", *run.lanes, "what happens", "what turns false"]]
-    rows += [[f"{s.step:>4}", *s.cells, s.says, s.turns_false] for s in run.scenes]
+    for scene in run.scenes:
+        false = scene.turns_false.replace(", ", ",\n")
+        rows.append([f"{scene.step:>4}", *scene.cells, scene.says, false])
     _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.lanes) + 1)
     put(out, f"key: {run.legend}", 0, style="dim")
     if run.story.moral:

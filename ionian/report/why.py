@@ -63,7 +63,7 @@ def print_why(
         put(out, paragraph, 0, first=2)
     if helpers := helpers_in(stated):
         put(out, f"its definitions: {', '.join(helpers)}", 0)
-    if claims := [f"{r.name} ({n})" for r in records for n in r.claims_with(stated.name)]:
+    if claims := [f"{r.name} (claim {n})" for r in records for n in r.claims_with(stated.name)]:
         put(out, f"in the argument for: {', '.join(claims)}", 0)
 
 

@@ -32,7 +32,7 @@ class Scene:
     cells: tuple[str, ...]
     says: str
     turns_false: str
-    """The numbers of the argument's claims that have turned false, then "the property"."""
+    """The argument's claims that have turned false, then "the property"."""
 
 
 @dataclass(frozen=True)
@@ -85,7 +85,7 @@ class PropertyCard:
         return StoryRun(story, heading, names, legend(cluster), scenes, found)
 
     def _scenes(self, story: Story, found: Dominoes, lanes: Lanes) -> Iterator[Scene]:
-        standing = {str(n): claim.lemmas for n, claim in enumerate(self.record.argument, start=1)}
+        standing = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
         standing["the property"] = (self.record.name,)
         step = 0
         for moment in story.moments:

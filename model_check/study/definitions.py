@@ -33,7 +33,7 @@ class Defined:
     """Several if a method extends another one. The method of the base class is the last."""
     used_by: list[str]
     rules: list[str]
-    """The rules that its text names."""
+    """The rules that its text names, or a line that calls it."""
     is_history: bool = False
 
     def to_json(self) -> dict[str, Any]:
@@ -54,7 +54,9 @@ def defined(proof: type[Protocol], name: str) -> Defined:
             )
             return Defined(name, [text], users, [], variable.kind == "history")
     texts = [_text(method) for method in methods[name]]
-    rules = [rule for _, rule in proof.ir.rules if any(f'"{rule}"' in t.source for t in texts)]
+    lines = (line for user in users for m in methods[user] for line in _text(m).source.split("\n"))
+    sources = [*(text.source for text in texts), *(line for line in lines if f".{name}(" in line)]
+    rules = [rule for _, rule in proof.ir.rules if any(f'"{rule}"' in text for text in sources)]
     return Defined(name, texts, users, rules)
 
 

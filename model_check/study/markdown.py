@@ -50,10 +50,10 @@ class Section:
             spec = self._lines(places.spec) or "assumed"
             rows.append([claims, link, spec, self._lines(places.code)])
         if rows:
-            yield _table(["for", "the rule", "spec", "code"], rows)
+            yield _table(["for claim", "the rule", "spec", "code"], rows)
         if record.builds_on:
             links = (f"[{n.replace('_', ' ')}](#{n.replace('_', '-')})" for n in record.builds_on)
-            yield _wrapped(f"The property also needs the rules of {listed(links)}.")
+            yield _wrapped(f"The argument also uses the rules of {listed(links)}.")
         if record.in_code is not None:
             near = self._lines(self.card.places_of(record.in_code.near).code)
             yield _wrapped(f"**Code:** {record.in_code.says} ({near}).")

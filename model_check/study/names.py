@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from difflib import get_close_matches
 from shlex import quote
 from typing import Literal
 
@@ -12,7 +13,7 @@ from model_check.behaviour.wording import summary_of
 from model_check.study.record import Property
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError
-from spec.language.errors import did_you_mean, nearest_or
+from spec.language.errors import did_you_mean
 from spec.language.live.reading import reading_of
 from spec.language.values import rule_id
 from spec.rules import rules_of
@@ -97,11 +98,16 @@ class Names:
             raise
 
     def _unknown(self, text: str) -> SpecError:
-        what = "rule" if text and not text.isidentifier() else "lemma or safety property"
-        properties = ", ".join(m.name for m in self.all if m.kind == "property")
-        listing = "--why without a name lists the names"
-        otherwise = f"write one of {properties}; {listing}" if properties else listing
-        instead = nearest_or(text, [*(m.name for m in self.all), *self._synonyms], otherwise)
+        meant = {_key(words): names[0] for words, names in self._synonyms.items()}
+        meant |= {_key(meaning.name): meaning.name for meaning in self.all}
+        nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]
+        what = "lemma or safety property"
+        instead = "--why without a name lists the names"
+        if found := next((meaning for meaning in self.all if meaning.name in nearest), None):
+            what = "rule" if found.kind == "rule" else what
+            instead = f"did you mean `{found.name}`?"
+        elif properties := [m.name for m in self.all if m.kind == "property"]:
+            instead = f"write one of {', '.join(properties)}; {instead}"
         return SpecError(f"{self.proof.ir.name} has no {what} `{text}`; {instead}")
 
 

@@ -66,7 +66,7 @@ AGREEMENT = Property(
             rules=(rules.KEEP_THE_PROMISE.name,),
         ),
         Claim(
-            "Its promise reports its highest vote. By 2, the report stays true.",
+            "Its promise reports its highest vote. By claim 2, the report stays true.",
             paper="phase 1b",
             lemmas=("promises_report_votes", "promises_report_the_highest"),
             rules=(rules.REPORT_THE_VOTE.name,),

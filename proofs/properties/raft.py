@@ -28,8 +28,8 @@ ELECTION_SAFETY = Property(
             rules=(rules.IGNORE_STALE_TERMS.name,),
         ),
         Claim(
-            "A winner has the votes of a majority. So two winners of a term share a voter. By 1, "
-            "they are the same node.",
+            "A winner has the votes of a majority. So two winners of a term share a voter. "
+            "By claim 1, they are the same node.",
             paper="5.2",
             lemmas=("leaders_were_elected",),
             rules=(rules.MAJORITY_OF_VOTES.name,),
@@ -120,7 +120,7 @@ LEADER_COMPLETENESS = Property(
         ),
         Claim(
             "A node that stored it keeps it: all later leaders so far have it.",
-            paper="step 4",
+            paper="5.4.3, no. 4",
             lemmas=("choosable_stays_in_logs",),
             rules=(rules.IGNORE_STALE_TERMS.name,),
             detail="This is an induction over the elections. The node refuses earlier leaders.",
@@ -129,7 +129,7 @@ LEADER_COMPLETENESS = Property(
         Claim(
             "That node votes only for a log as up to date as its own. Such a log has the entry, "
             "too.",
-            paper="steps 5 to 7",
+            paper="5.4.3, no. 5-7",
             lemmas=("choosable_is_in_candidates",),
             rules=(rules.UP_TO_DATE.name,),
             detail=(
@@ -141,7 +141,7 @@ LEADER_COMPLETENESS = Property(
         ),
         Claim(
             "Majorities overlap, so each later winner has such a voter.",
-            paper="steps 2 and 3",
+            paper="5.4.3, no. 2-3",
             lemmas=("choosable_is_in_later_leaders",),
             rules=(rules.MAJORITY_OF_VOTES.name,),
             detail="The shared node has left the entry's term, so it stored the entry before.",
@@ -149,7 +149,7 @@ LEADER_COMPLETENESS = Property(
         ),
         Claim(
             "By log matching, the winner has all that was committed with it.",
-            paper="steps 8 and 9",
+            paper="5.4.3, no. 8-9",
             lemmas=("leaders_have_what_is_committed",),
             helped_by=("winner_has_committed", "counted_entries_are_agreed"),
         ),
@@ -205,6 +205,7 @@ PROPERTIES = (
 _MAJORITIES = (rules.MAJORITY_OF_VOTES.name, rules.MAJORITY_OF_COPIES.name, "has_quorum")
 
 SYNONYMS = {
+    "up-to-date": (rules.UP_TO_DATE.name,),
     "election restriction": (rules.UP_TO_DATE.name,),
     "committing entries from previous terms": (rules.COMMIT_OWN_TERM.name,),
     "safety argument": (LEADER_COMPLETENESS.name,),

@@ -86,7 +86,7 @@ UNCHECKED_APPEND = Story(
         Moment("n3 stores n2's entry", _sends("n2", "n3", 2, after=0, last=1) + _hears("n2", 2)),
         Moment("n2 appends entry 2", _appends("n2", "v2")),
         Moment(
-            "n1 accepts an AppendEntries, term 2, with only entry 2",
+            "n1 accepts entry 2 alone",
             ("append_entries(n=n2, peer=n3, last=2)", *_gets("n1", "n2", 2, after=1)),
         ),
     ),
@@ -133,9 +133,10 @@ FIGURE_8 = Story(
         ),
         Moment("n1 commits that entry: a majority has it", _commits("n1", 3)),
         Moment(
-            "(d) n1 crashes; n2 wins term 4: its last term is later than n3's",
-            ("restart(n=n1)", *_stands("n2"), *_elected("n2", 4)),
+            "(d) n1 crashes; n2 gets n3's vote, because its last term is later",
+            ("restart(n=n1)", *_stands("n2"), *_elected("n2", 4)[:-1]),
         ),
+        Moment("n2 wins term 4 without the entry", ("become_leader(n=n2)",)),
         Moment(
             "n2 overwrites the committed entry",
             _repairs_n3("n2", 4) + _gets("n1", "n2", 4, after=0),

@@ -86,7 +86,7 @@ def test_each_story_breaks_this_very_property_and_only_by_its_mistake(spec, reco
         assert violation(whole, record.name, take(whole, story.steps)) is None
         if not story.mistake:
             first = next(scene.turns_false for scene in run.scenes if scene.turns_false)
-            assert [int(first[0])] == record.claims_with(story.without)
+            assert [int(first.removeprefix("claim ")[0])] == record.claims_with(story.without)
 
 
 def test_the_arguments_without_lemmas_name_all_actions_that_matter():
@@ -107,7 +107,15 @@ def test_a_story_that_no_longer_breaks_its_property_is_not_shown():
 def test_figure_8_commits_before_the_election_and_loses_the_entry():
     story = raft_stories.FIGURE_8
     run = cards_of("raft")["leader_completeness"].run(story)
-    assert [s.turns_false for s in run.scenes] == ["", "", "", "1", "5, the property", ""]
+    assert [s.turns_false for s in run.scenes] == [
+        "",
+        "",
+        "",
+        "claim 1",
+        "",
+        "claim 5, the property",
+        "",
+    ]
     assert run.scenes[3].cells == ("L3 [1] c1", "F2 [2]", "F3 [1]")
     assert run.scenes[-1].cells == ("F4 [2]", "L4 [2]", "F4 [2]")
     assert [entry.term for entry in run.dominoes.run.states[-1].committed.entries] == [1]
@@ -149,7 +157,7 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
     assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] all start" in text
     assert "a state (" not in text
     assert "rests on the rule: candidate's log must be up to date" in text
-    assert text.endswith("in the argument for: leader_completeness (4)")
+    assert text.endswith("in the argument for: leader_completeness (claim 4)")
 
 
 @pytest.mark.parametrize(
@@ -183,6 +191,7 @@ def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
     ("name", "part"),
     [
         ("choosable", "is not choosable. used by: choosable_stays_in_logs,"),
+        ("up_to_date", "rules: candidate's log must be up to date"),
         ("acked", "This is a history variable"),
         ("become leader", "rules: leader needs a majority of votes"),
         ("majority", '"commit needs a majority" (rule): A leader commits'),
@@ -213,10 +222,11 @@ def test_a_proof_without_a_lemma(load_spec):
             "--without Agreement",
             "not the property `agreement`; to explain it, write --why agreement",
         ),
+        ("--why Agree-mnt", "safety property `Agree-mnt`; did you mean `agreement`?"),
         ("--without shows_safe", "not the definition `shows_safe`"),
         ("--without promises_bnd", "did you mean `promises_bind`?"),
         ("--without votes_bind --lemma votes-bind", "cannot be both proved and removed"),
     ],
 )
-def test_what_cannot_be_removed(capsys, words, message):
+def test_a_wrong_name(capsys, words, message):
     assert message in says(capsys, "paxos", *words.split(), status=2)
