@@ -2,6 +2,9 @@
 
 CHECKOUT is a folder with d62713c0, as `git worktree add` makes one. Its search over single states
 is the unit of the targets. Without it, that search of this checkout is.
+
+Scopes are acceptors/ballots/values. Each search has one worker, and leaves out compiling and the
+audit. Each count of Paxos must equal that of `paxos_states.py`.
 """
 
 from __future__ import annotations
@@ -15,20 +18,9 @@ from functools import cached_property
 from pathlib import Path
 
 from benchmarks.against_release import GIGABYTE, Ratio, Release, Run, demand_equal, median
-from benchmarks.page import PERFORMANCE, ROOT, Figures, print_targets, publish, table
+from benchmarks.page import ROOT, Figures, print_targets, table
 from benchmarks.paxos_states import levels
 
-_PAGE = """\
-## Searches over diagrams
-
-`python -m benchmarks.diagrams`. {machine}
-
-Scopes are acceptors/ballots/values. Each search has one worker, and leaves out compiling and the
-audit. Each count of Paxos must equal that of
-[a calculation without the spec](../benchmarks/paxos_states.py).
-
-{rows}
-"""
 _SINGLE_STATES = "--no-boxes"
 """Both releases know this option, and search state by state with it."""
 
@@ -98,8 +90,8 @@ ROWS: dict[str, Callable[[Comparison], Iterator[Ratio]]] = {
 }
 
 
-def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool]:
-    """The section of the page, and whether a row failed."""
+def measure(checkout: Path, rows: Sequence[str], quick: bool) -> int:
+    """Print the ratios and their targets. The status is 1 if a row has failed."""
     found, ratios = Figures(), list[Ratio]()
     with tempfile.TemporaryDirectory() as folder:
         comparison = Comparison(checkout, Path(folder), quick)
@@ -108,21 +100,21 @@ def measure(checkout: Path, rows: Sequence[str], quick: bool) -> tuple[str, bool
     header = ["work", "states", "memory", "s", "beside", "ratio"]
     print(table(header, (ratio.row for ratio in ratios)), end="\n\n")
     print_targets(ratio.target for ratio in ratios)
-    figures = table(["work", "processor s", "memory"], (ratio.figures for ratio in ratios))
-    return found.page(_PAGE, {}, rows=figures), found.failed
+    return int(found.failed)
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Read the command line. `--quick` and `--write` are as for the other benchmarks."""
-    parser = argparse.ArgumentParser(description=__doc__, epilog="Also: --quick, or --write.")
+    """Read the command line."""
+    parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("checkout", type=Path, nargs="?", default=ROOT, metavar="CHECKOUT")
     usual = [name for name in ROWS if name != "unchanged"]
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=usual)
-    asked, others = parser.parse_known_args(arguments)
+    parser.add_argument("--quick", action="store_true", help="only try whether it works")
+    asked = parser.parse_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():
         parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR d62713c0`")
-    return publish(PERFORMANCE, lambda quick: measure(checkout, asked.rows, quick), others)
+    return measure(checkout, asked.rows, asked.quick)
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ PEER_SECONDS = 150
 
 @dataclass(frozen=True)
 class Space:
-    """The states of a protocol at a scope, up to a depth.
+    """The states of a protocol at a scope.
 
     They are explored `repeats` times with each number of workers.
     """
@@ -38,7 +38,6 @@ class Space:
     sizes: Mapping[str, int]
     repeats: int = 1
     workers: tuple[int, ...] = (1, 2)
-    max_depth: int | None = None
 
     @property
     def name(self) -> str:
@@ -47,8 +46,7 @@ class Space:
             f"{size} {sort if sort == 'index' or size == 1 else sort + 's'}"
             for sort, size in self.sizes.items()
         ]
-        bound = [] if self.max_depth is None else [f"to depth {self.max_depth}"]
-        return ", ".join([self.spec.capitalize(), *counts, *bound])
+        return ", ".join([self.spec.capitalize(), *counts])
 
     @property
     def scope(self) -> tuple[str, ...]:
@@ -73,7 +71,7 @@ class Exploration:
 
     @property
     def median(self) -> float:
-        """The median of the seconds. Targets are compared with it."""
+        """The median of the seconds."""
         return statistics.median(self.seconds)
 
     @property
@@ -87,9 +85,8 @@ def explore(space: Space) -> list[Exploration]:
 
     The counts must always be the same, and every property must hold.
     """
-    depth = () if space.max_depth is None else ("--max-depth", str(space.max_depth))
     plain = ("--no-symmetry", "--no-eager", "--no-diagrams")
-    command = ("check", space.spec, *space.scope, *plain, *depth)
+    command = ("check", space.spec, *space.scope, *plain)
     found = []
     for workers in space.workers:
         # The first run compiles the program. The others take it from the cache.
@@ -113,29 +110,6 @@ def explore(space: Space) -> list[Exploration]:
             )
         )
     return found
-
-
-def compiling(space: Space) -> tuple[float, float]:
-    """The seconds that a program needs before it explores:
-    when it is compiled, and when it comes from the cache.
-    """
-    with tempfile.TemporaryDirectory() as cache:
-        command = (
-            "check",
-            space.spec,
-            *space.scope,
-            "--no-symmetry",
-            "--no-eager",
-            "--max-depth",
-            "1",
-        )
-        first, cached = (
-            ionian(*command, IONIAN_CACHE_DIR=cache, IONIAN_PROGRAM="optimized")[1][
-                "compile_seconds"
-            ]
-            for _ in range(2)
-        )
-    return first, cached
 
 
 def spin_missing() -> str:
@@ -269,8 +243,8 @@ def agree(found: list[Exploration]) -> None:
 
 
 def versions() -> dict[str, str]:
-    """The versions of the peers."""
-    found = {"Spin": "not found", "TLC": "not found"}
+    """The versions of the peers that are installed."""
+    found = {}
     if not spin_missing():
         found["Spin"] = call(["spin", "-V"]).split(" -- ")[0].strip().removeprefix("Spin Version ")
     if not tlc_missing():

@@ -1,4 +1,4 @@
-"""Tries the mutants of the sample, and prints the section for docs/performance.md.
+"""Tries the mutants of the sample, and prints what became of them.
 
 Each mutant first gets one seed. A survivor then gets all seeds of the command, unless
 `survivors.toml` says that it changes neither safety nor progress.
@@ -16,7 +16,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from benchmarks.mutation import trial
-from benchmarks.page import PERFORMANCE, ROOT, BenchmarkError, table, with_section
+from benchmarks.page import ROOT, BenchmarkError, table
 from conformance.campaign import SEEDS
 from model_check.behaviour.wording import counted
 
@@ -25,11 +25,9 @@ SURVIVORS = Path(__file__).with_name("survivors.toml")
 HARMFUL = ("safety", "progress", "not labelled")
 _FIRST_SEEDS = 1
 
-SECTION = """## Mutants
-
-`python -m benchmarks.mutation --again` tries a seeded sample of the changes that mutmut makes in
-`impl/raft`. Of {run} mutants, {harmful} count as changing safety or progress: all but
-[the survivors that are model-labelled as harmless](../benchmarks/mutation/survivors.toml).
+SECTION = """\
+Of {run} mutants, {harmful} count as changing safety or progress: all but the survivors that are
+model-labelled as harmless in survivors.toml.
 `ionian refine impl raft` finds {found} of them ({share:.1%}).
 Some of them have shaped the checker,
 so the figure for unseen mutants is lower: {first} ({first_share:.1%}).
@@ -37,8 +35,7 @@ so the figure for unseen mutants is lower: {first} ({first_share:.1%}).
 {table}
 
 Many mechanical changes are crude, and raise an error at once.
-So this says less about subtle mistakes than
-[the figures for unseen changes](evidence.md#the-checks-of-the-code) do.
+So this says little about subtle mistakes.
 """
 
 
@@ -151,7 +148,6 @@ def main() -> int:
     parser.add_argument("--seeds", type=int, default=SEEDS, help="at most so many for a mutant")
     parser.add_argument("--again", action="store_true", help="repeat the stored trials")
     parser.add_argument("--retry", nargs="+", default=[], metavar="NAME", help="after a mend")
-    parser.add_argument("--write", action="store_true", help="replace the section of the page")
     asked = parser.parse_args()
     if find_spec("mutmut") is None:
         parser.error('mutmut is missing; run pip install -e ".[mutation]"')
@@ -165,9 +161,6 @@ def main() -> int:
         text = section(sample, read_classes())
     except BenchmarkError as error:
         parser.error(str(error))
-    if asked.write:
-        page = with_section(PERFORMANCE.read_text(encoding="utf-8"), text)
-        PERFORMANCE.write_text(page, encoding="utf-8")
     print(text)
     return 0
 

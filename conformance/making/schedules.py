@@ -7,7 +7,6 @@ action asks for old messages. So messages outlive terms and restarts.
 
 The search keeps each schedule that brings the spec to a new abstract state, and varies those whose
 state is still rare (Gulcan et al., "Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025).
-`docs/performance.md` measures what each of the two ideas gains.
 """
 
 from __future__ import annotations

@@ -4,7 +4,8 @@ both sides.
 
 import pytest
 
-from benchmarks.against_release import Ratio, Run, main
+from benchmarks.against_release import Ratio, Run
+from benchmarks.diagrams import main
 from benchmarks.page import ROOT
 
 
@@ -17,14 +18,6 @@ def test_a_target_needs_time_and_memory():
     assert target(6.0, 10**8) == ("2.00 times as long", "**not met**")
 
 
-def test_the_page_has_only_our_run():
-    assert Ratio("work", Run(0.25, 1, 10**8), "old", Run(3.0), 1).figures == (
-        "work",
-        "0.25",
-        "100 MB",
-    )
-
-
 def test_a_folder_that_is_no_checkout(tmp_path, capsys):
     with pytest.raises(SystemExit, match="2"):
         main([str(tmp_path)])
@@ -34,4 +27,4 @@ def test_a_folder_that_is_no_checkout(tmp_path, capsys):
 @pytest.mark.long
 def test_a_quick_try(capsys):
     assert main([str(ROOT), "--quick"]) == 0
-    assert "| Paxos 3/2/2, search without reductions | " in capsys.readouterr().out
+    assert "| Paxos 3/2/2 | " in capsys.readouterr().out

@@ -4,7 +4,7 @@ import pytest
 
 from benchmarks.mutation import trial
 from benchmarks.mutation.__main__ import Result, read_classes, read_results, section
-from benchmarks.page import PERFORMANCE, ROOT
+from benchmarks.page import ROOT
 
 FILE = ROOT / "impl" / "raft" / "quorum.py"
 
@@ -37,7 +37,6 @@ def test_only_a_label_excuses_a_survivor():
     assert "unseen mutants is lower: 1 (25.0%)" in text
 
 
-def test_the_page_has_the_stored_results():
+def test_each_stored_survivor_has_a_label():
     text = section(read_results(), read_classes())
     assert "not labelled |" not in text
-    assert text in PERFORMANCE.read_text(encoding="utf-8")

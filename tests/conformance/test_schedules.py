@@ -6,7 +6,6 @@ from random import Random
 
 import pytest
 
-from benchmarks import guidance
 from conformance.campaign import IMPLEMENTATIONS
 from conformance.making.schedules import Action, Guide, Player
 from conformance.raft import RaftCluster
@@ -41,11 +40,3 @@ def test_a_guided_run_finds_a_mistake_and_can_be_repeated():
         failure = next(filter(None, (RUNS.guided(guide, 3).failure for _ in range(200))))
         assert str(failure.play.replay()[0]) == str(failure.error)
     assert failure.play.replay()[0] is None
-
-
-def test_the_table_can_be_made_again(capsys):
-    page, failed = guidance.measure(quick=True)
-    assert not failed
-    assert f"Of {len(guidance.MISTAKES)} searches, " in page
-    printed = capsys.readouterr().out
-    assert all(mistake in printed for _, mistake in guidance.MISTAKES)

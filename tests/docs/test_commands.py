@@ -31,9 +31,8 @@ ELSEWHERE = {
     # The user edits the file between these two; see tests/conformance/own_raft/test_harness.py.
     "ionian refine impl adapter.py:Node --skeleton",
     "ionian refine impl adapter.py:Node",
-    # `.ci/ray` runs these two, in a network of their own.
+    # `.ci/ray` runs this, in a network of its own.
     "ionian check raft --on ray",
-    "ionian check paxos --ballots 4 --save DIR --on ray",
     "ionian latency --topology my-regions.toml --nodes 5 --json figures.json --plot figures.svg",
     "ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -",
 }

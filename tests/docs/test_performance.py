@@ -9,16 +9,12 @@ from tests.docs.pages import section
 
 TEMPLATES = [
     "__main__:_PAGE",
-    "against_release:_PAGE",
     "code_proofs:_PAGE",
-    "diagrams:_PAGE",
-    "guidance:PAGE",
+    "commands:_CHECKS",
+    "commands:_PROOFS",
     "implementation:_PAGE",
-    "progress:_PAGE",
-    "proofs:_PAGE",
     "runtime:_PAGE",
     "runtime:_STRESS",
-    "throughput:SECTION",
 ]
 
 

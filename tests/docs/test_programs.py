@@ -19,13 +19,10 @@ TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES)
 PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
-QUICK = ["", ".diagrams", ".guidance", ".implementation", ".inference", ".proofs", ".throughput"]
-ROWS = ("core", "multi_paxos", "refinement", "against")
-IN_TURNS = "-m benchmarks.in_turns {} --rows {}"
+QUICK = ["", ".commands checks", ".commands proofs", ".implementation"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
-    **{IN_TURNS.format("CHECKOUT", row): IN_TURNS.format(". --quick", row) for row in ROWS},
     "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
     "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
     "-m proofs.ledger raft": "-m proofs.ledger paxos",
@@ -51,7 +48,7 @@ SMALLER = {
     ),
 }
 ELSEWHERE = {
-    *(f"-m benchmarks.{name}" for name in ("against_release", "serve rates", "serve stress")),
+    *(f"-m benchmarks.{name}" for name in ("serve rates", "serve stress")),
     "-m benchmarks.runtime rate latency waiters",
     "-m benchmarks.runtime failover growth snapshot dicts link",
     *(f"-m proofs.second_solver{option}" for option in ("", " --deployed")),

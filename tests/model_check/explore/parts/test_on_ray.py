@@ -256,12 +256,9 @@ def ionian(command: str, address: str, folder: Path) -> str:
     return subprocess.check_output(words, cwd=folder, env=settings, text=True, timeout=900)
 
 
-@pytest.mark.parametrize(
-    ("page", "heading"), [("check.md", "Many machines"), ("performance.md", "Further costs")]
-)
-def test_timing_a_command_of_the_manual_starts_ray(page: str, heading: str, tmp_path: Path) -> None:
+def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
-    (command,) = re.findall(r"ionian check .* --on ray", section(page, heading))
+    (command,) = re.findall(r"ionian check .* --on ray", section("check.md", "Many machines"))
     assert "\nHOLDS" in ionian(command, "", tmp_path)
 
 
