@@ -2,18 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import click
 
-from ionian.report.check import console, put
+from ionian.report.check import console
+from ionian.report.falls import print_falls
 from model_check.behaviour.trace import Trace
-from proofs import SHIPPED
-from spec.language import IonianError, Protocol
-from spec.language.errors import is_shipped
-
-if TYPE_CHECKING:
-    from model_check.study.dominoes import Dominoes
 
 dominoes_option = click.option(
     "--dominoes/--no-dominoes",
@@ -24,36 +17,5 @@ dominoes_option = click.option(
 
 
 def show_dominoes(trace: Trace | None, asked: bool | None) -> None:
-    """Print the falls along a run. Unless the user has `asked`, only if they tell something new."""
-    if trace is None or trace.origin.protocol is None or asked is False:
-        return
-    spec, out = type(trace.origin.protocol), console()
-    if not asked and (is_shipped(spec.ir.place.file) or trace.loop is not None):
-        return
-    try:
-        found = _along(spec, trace)
-    except IonianError as error:  # the verdict stands, whatever is wrong with the proof
-        if asked:
-            put(out, f"no dominoes: {error}", 0, style="yellow")
-        return
-    from ionian.report import dominoes as report  # noqa: PLC0415  # imports Z3
-
-    if asked or any(fall.lemma != trace.violates for fall in found.falls):
-        report.print_dominoes(out, found)
-        report.print_first_wrong_step(out, found)
-
-
-def _along(spec: type[Protocol], trace: Trace) -> Dominoes:
-    """Raises IonianError if there are no lemmas for this run."""
-    bases = {base.__module__.replace("_", "-") for base in spec.__mro__}
-    may_inherit = any(f"spec.{name}" in bases for name in SHIPPED)
-    if not may_inherit and not any(stated.topic for stated in spec.ir.properties):
-        raise IonianError(
-            f"{spec.ir.name} has no lemmas; docs/prove-a-spec.md shows how to add some"
-        )
-    from proofs.inherited import dominoes_along  # noqa: PLC0415  # imports Z3
-
-    found = dominoes_along(trace)
-    if found is None:
-        raise IonianError("the lemmas do not fit this run; `ionian prove` says why")
-    return found
+    """Print the falls along a run, as the option asks."""
+    print_falls(console(), trace, asked)

@@ -24,6 +24,7 @@ Modules:
   `linearize`, `latency`.
 - `lanes.py`, `style.css`: how lanes look.
 - `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
+- `falls.py`: whether dominoes follow a counterexample.
 - `notebook/`: results in the cell of a notebook, and under `print`.
 - `terminal.py`: keeps users' escape codes from the terminal.
 - `testing.py`, `proving.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users'

@@ -22,6 +22,7 @@ from ionian import (
     require,
     simulate,
 )
+from model_check.behaviour.specs import find_protocol
 from model_check.histories import MODELS, check_history, read_history
 from model_check.traces.validate import check_trace
 from spec.consensus import Consensus
@@ -114,6 +115,12 @@ def test_a_refinement_names_the_abstract_spec():
     assert "a step of Consensus" in words(refine(Voting(scope), Consensus, engine="interpreter"))
     wrong = refine(Paxos(scope, without=("one value per ballot",)), Voting, engine="interpreter")
     assert re.search("what happens .* is not a step of Voting", words(wrong))
+
+
+@pytest.mark.slow
+def test_a_variant_shows_its_first_wrong_step():
+    variant = find_protocol(str(DOCS.parent / "examples/variants/careless_paxos.py"))
+    assert re.search(r"First wrong step: \d+, ballot 1 proposes", words(check(variant)))
 
 
 def test_a_graph_calls_nothing_proved_that_is_open():

@@ -7,6 +7,7 @@ import io
 from rich.console import Console
 
 from ionian.report import check, histories, traces
+from ionian.report.falls import print_falls
 from ionian.report.lanes import print_lanes
 from ionian.report.notebook.cell import Cell
 from ionian.report.recording import renamed
@@ -53,6 +54,8 @@ def _print(out: Console, result: Shown) -> None:
             histories.print_result(out, result, with_coverage=True)
         case _:
             raise TypeError(f"{type(result).__name__} has no report")
+    if isinstance(result, Result | Simulation):
+        print_falls(out, result.trace)
 
 
 def _print_run(out: Console, run: Trace) -> None:
