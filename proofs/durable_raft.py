@@ -1,4 +1,4 @@
-"""Why DurableRaft is safe, for any number of nodes, entries, crashes, reads and changes of members.
+"""Why DurableRaft is safe, for any number of nodes, crashes, reads, leases and changes of members.
 
 The lemmas of `proofs/deployed/` still speak of the memory. The lemmas in `durable/` say that a
 crash keeps them true: each has a form for the last Ready and one for the disk. Configurations need
@@ -7,6 +7,7 @@ no such form, because a node's configuration follows from its log.
 
 from __future__ import annotations
 
+from proofs.deployed.drift import rates_bound_the_timers
 from proofs.deployed_raft import DeployedRaftProof
 from proofs.durable.for_the_code import FactsForTheCode
 from spec.durable_raft import DurableRaft
@@ -16,10 +17,15 @@ class DurableRaftProof(FactsForTheCode):
     """DurableRaft with history variables and lemmas."""
 
     optional_parts = DurableRaft.optional_parts
-    side_conditions = ()  # type: ignore[assignment]  # there are no leases
-    rests_on = ("a node that loses its disk gets a new name",)  # type: ignore[assignment]  # shorter
+    side_conditions = (rates_bound_the_timers,)
+    rests_on = (  # type: ignore[assignment]  # a shorter tuple
+        "a node that loses its disk gets a new name",
+        "for leases, each clock's rate is within 1 ± drift, and a new leader waits lease * "
+        "(1 + drift) / (1 - drift)",
+    )
     theorems = (  # type: ignore[assignment]  # a longer tuple than that of DeployedRaftProof
-        *(n for n in DeployedRaftProof.theorems if n not in FactsForTheCode.dropped_lemmas),
+        *DeployedRaftProof.theorems,
+        "waits_outlast_leases",
         "logs_end_in_reached_terms",
         "leaders_are_recorded",
         "received_requests_are_of_later_terms",

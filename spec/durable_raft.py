@@ -9,7 +9,14 @@ All others first go into a Ready, and are released when that Ready is written.
 
 ReadIndex (`reads=1`) has messages here, so that each step reads only one node and one message.
 With `members=1`, a node uses the latest configuration in its memory, and a crash brings back that
-of its disk. There are no leases. `ionian prove durable-raft` proves this spec.
+of its disk. `ionian prove durable-raft` proves this spec.
+
+Leases (`leases=1`) have timers here, so a new leader waits without knowing the earlier ones. Call
+a moment *old* once lease / (1 - drift) of true time has passed since. Clocks may run as they like
+within two bounds, which `proofs/deployed/drift.py` derives from their rates:
+
+- A lease ends at the latest when the moment of its beginning is old (`let_time_pass`).
+- A wait ends at the earliest when the moment of its beginning is old (`old_leases_have_ended`).
 """
 
 from __future__ import annotations
@@ -33,11 +40,15 @@ from spec.language import (
     witness,
 )
 from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
-from spec.replicated_log import Entry, Index, Term
+from spec.replicated_log import Entry, Index, Term, Value
 
 
 class Round(Ordered, zero=True):
     """A round of heartbeats in a leader's term. Round 0 confirms no read."""
+
+
+class Moment(Ordered, zero=True):
+    """A point in true time. Only the order of such points matters."""
 
 
 @record
@@ -62,9 +73,8 @@ class DurableRaft(DeployedRaft, variant=True):
     """DeployedRaft with writes in flight, withheld messages, and crashes that tear a write."""
 
     default_scope = Scope(node=2, term=2, index=1, value=1, round=1)
-    leaves_out = "leases"
-    dropped_switches = ("leases",)
-    optional_parts = (Scope(members=1, term=1),)
+    leaves_out = "the loss of a disk"
+    optional_parts = (Scope(members=1, term=1), Scope(leases=1, term=1, moment=1))
     # These steps stand for a disk in DeployedRaft. The write and `restart` replace them.
     dropped_actions = (
         "compact",
@@ -113,6 +123,18 @@ class DurableRaft(DeployedRaft, variant=True):
     """On leaders: the highest round that the node has sent in its term."""
     awaited_round: Volatile[Map[Node, Round]]
     """On leaders: `sent_round` when the waiting read arrived. Only later rounds confirm it."""
+    true_time: Moment
+    """The present moment. A node only starts timers at it."""
+    old_before: Moment
+    """The first moment that is not yet old."""
+    lease_began: Map[tuple[Node, Index], Moment]
+    """On leaders: when the node made an entry of its term."""
+    wait_began: Volatile[Map[Node, Moment]]
+    """When the node last noticed a new end of its log."""
+    noticed_index: Volatile[Map[Node, Index]]
+    """The index of its last entry at that moment."""
+    noticed_term: Volatile[Map[Node, Term]]
+    """The term of that entry."""
 
     def init(self) -> None:
         """All disks are empty."""
@@ -136,8 +158,14 @@ class DurableRaft(DeployedRaft, variant=True):
         self.echoes = Set()
         self.sent_round = Map({n: Round(0) for n in Node})
         self.awaited_round = Map({n: Round(0) for n in Node})
+        self.true_time = Moment(0)
+        self.old_before = Moment(0)
+        self.lease_began = Map({(n, i): Moment(0) for n in Node for i in Index})
+        self.wait_began = Map({n: Moment(0) for n in Node})
+        self.noticed_index = Map({n: Index(0) for n in Node})
+        self.noticed_term = Map({n: Term(0) for n in Node})
 
-    # --- Steps in memory. They are those of DeployedRaft, with five more guards.
+    # --- Steps in memory. They are those of DeployedRaft, with more guards.
 
     @action
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
@@ -169,6 +197,8 @@ class DurableRaft(DeployedRaft, variant=True):
         require(self.disk_term[n] == self.current_term[n], rule="a leader's term is on disk")
         if self.reads:
             self.sent_round[n] = Round(0)
+        # A wait for an earlier end of the log may be over before the lease of a newer entry.
+        require(not self.leases or self.has_noticed_log_end(n))
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
@@ -291,6 +321,10 @@ class DurableRaft(DeployedRaft, variant=True):
         self.append_replies = Set(
             {m for m in self.append_replies if m.follower != n or m in self.released_acks}
         )
+        if self.leases:
+            self.wait_began[n] = Moment(0)
+            self.noticed_index[n] = Index(0)
+            self.noticed_term[n] = Term(0)
 
     # --- ReadIndex (dissertation, 6.4)
 
@@ -325,6 +359,61 @@ class DurableRaft(DeployedRaft, variant=True):
         # An echo of an earlier round may have left before a later leader was elected.
         require(p == n or self.has_fresh_echo(n, p), rule="a read needs echoes of a later round")
         self.confirmed[n] |= {p}
+
+    # --- Leases, timed as in `impl/raft/lease.py`
+
+    @action("it is moment {now}, and those before {young} are old")
+    def let_time_pass(self, now: Moment, young: Moment) -> None:
+        """True time goes on. Even the slowest clock has ended the leases from old moments."""
+        require(self.leases)
+        require(self.true_time <= now and self.old_before <= young and young <= now)
+        require(self.leases_have_ended_before(young))
+        self.true_time = now
+        self.old_before = young
+
+    @action
+    def client_request(self, n: Node, v: Value) -> None:
+        """Leader n appends a client's command to its log (section 5.3; Figure 2, Leaders)."""
+        super().client_request(n, v)
+        if self.leases:
+            # A lease from the commit on would outlast the wait of a follower that has the entry.
+            self.lease_began[n, self.log[n].last] = self.true_time
+
+    @action
+    def change_members(self, n: Node, v: Value, voters: Set[Node], joint: bool) -> None:
+        """Leader n appends a configuration, which gives a lease like any other entry."""
+        super().change_members(n, v, voters, joint)
+        if self.leases:
+            self.lease_began[n, self.log[n].last] = self.true_time
+
+    @action("{n} begins to wait for the leases in its log")
+    def begin_lease_wait(self, n: Node) -> None:
+        """Node n notices a new last entry, and starts its timer. Its entries were made by now."""
+        require(self.leases)
+        require(self.role[n] != Role.LEADER)
+        require(not self.has_noticed_log_end(n))
+        self.wait_began[n] = self.true_time
+        self.noticed_index[n] = self.log[n].last
+        self.noticed_term[n] = self.last_term(n)
+
+    def has_noticed_log_end(self, n: Node) -> bool:
+        """Whether the wait of node n is for its last entry, and not for one that was replaced."""
+        same_term = self.noticed_term[n] == self.last_term(n)
+        return self.noticed_index[n] == self.log[n].last and same_term
+
+    def old_leases_have_ended(self, n: Node) -> bool:
+        """Whether leader n won with an empty log, or the fastest clock has ended its wait."""
+        return self.noticed_index[n] == 0 or self.wait_began[n] < self.old_before
+
+    def leases_have_ended_before(self, moment: Moment) -> bool:
+        """Whether each leader's clock shows the end of the leases that began before a moment."""
+        return all(
+            i <= self.expired[n]
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for i in self.log[n].indices()
+            if self.log[n][i].term == self.current_term[n] and self.lease_began[n, i] < moment
+        )
 
     # --- Properties. Those of Figure 3 are inherited, and speak of the memory.
     # A type checker cannot know that `after` is always a state of the same class as `self`.

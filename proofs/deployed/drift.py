@@ -28,3 +28,20 @@ def lease_ends_first(wait: Callable[[z3.ArithRef, z3.ArithRef], z3.ArithRef]) ->
 def margin_covers_drift() -> z3.BoolRef:
     """A wait of lease * (1 + drift) / (1 - drift) is long enough."""
     return lease_ends_first(lambda lease, drift: lease * (1 + drift) / (1 - drift))
+
+
+def timers_keep_their_bounds(wait: Callable[[z3.ArithRef, z3.ArithRef], z3.ArithRef]) -> z3.BoolRef:
+    """The two bounds of `spec/durable_raft.py`, for a timer that has run for `age` in true time."""
+    age, shown, lease, drift = z3.Reals("age shown lease drift")
+    given = [
+        z3.And(lease > 0, drift >= 0, drift < 1, age >= 0),
+        z3.And((1 - drift) * age <= shown, shown <= (1 + drift) * age),
+    ]
+    is_old = age * (1 - drift) >= lease
+    bounds = [z3.Implies(is_old, shown >= lease), z3.Implies(shown >= wait(lease, drift), is_old)]
+    return z3.Implies(z3.And(given), z3.And(bounds))
+
+
+def rates_bound_the_timers() -> z3.BoolRef:
+    """No lease lasts longer than lease / (1 - drift) in true time, and no wait is shorter."""
+    return timers_keep_their_bounds(lambda lease, drift: lease * (1 + drift) / (1 - drift))

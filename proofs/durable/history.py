@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from proofs.deployed_raft import DeployedRaftProof
-from spec.durable_raft import DurableRaft, Round
+from spec.durable_raft import DurableRaft, Moment, Round
 from spec.language import History, Map, Quorum, Seq, Set, action
 from spec.raft import Node
 from spec.replicated_log import Entry, Index, Term, Value
@@ -13,17 +13,14 @@ class DurableHistory(DeployedRaftProof, DurableRaft):
     """DurableRaft with the history of DeployedRaft. A crash takes back what was not written."""
 
     optional_parts = DurableRaft.optional_parts
-    order = (Term, Node, Index, Round, Value)  # type: ignore[assignment]  # one more sort
+    order = (Term, Node, Index, Round, Moment, Value)  # type: ignore[assignment]  # more sorts
     dropped_lemmas = (  # type: ignore[assignment]  # a longer tuple
         # A node remembers a vote from its disk. That it was cast matters to no lemma here.
         "remembered_vote_was_cast",
         # Changing quorums make this one false.
         "winner_has_choosable",
-        # Only `lose_unwritten` and leases need these.
+        # Only `lose_unwritten` needs this one.
         "only_followers_acknowledge",
-        "winners_term_is_unused",
-        "committers_have_waited",
-        "lease_reads_are_fresh",
     )
 
     ready_acked: History[Map[tuple[Node, Term], Index]]

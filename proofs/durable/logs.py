@@ -47,7 +47,8 @@ class DurableLogs(DurableVotes):
     def configurations_stay(self, after: DurableLogs) -> bool:
         """An entry keeps the configuration that its leader has given it, also through crashes.
 
-        So the code may carry a configuration in the entry itself.
+        So the code may carry a configuration in the entry itself. The first configuration stays,
+        too: `bootstrap` is possible only while all terms are 0, so before any write or message.
         """
         return not self.members or all(
             after.configuration[t, i] == self.configuration[t, i]

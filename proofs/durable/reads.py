@@ -3,6 +3,9 @@
 A leader misses a committed entry only if a later leader has committed it. The electors of the next
 leader then have a later term on their disks. They answer no further probe, and their earlier echoes
 are of rounds that the leader had sent before the read arrived.
+
+For leases, the lemmas of DeployedRaft need that a new leader commits only after the leases in its
+log have ended. Its wait began after those leases, and no clock lets a lease outlast a wait.
 """
 
 from __future__ import annotations
@@ -15,7 +18,7 @@ from spec.replicated_log import Index, Term
 
 
 class DurableReads(DurableLogs):
-    """Lemmas about ReadIndex."""
+    """Lemmas about ReadIndex and leases."""
 
     optional_parts = DurableRaft.optional_parts
 
@@ -89,4 +92,81 @@ class DurableReads(DurableLogs):
             for n in Node
             if self.waits_with_a_read(n)
             for v in self.departed[n]
+        )
+
+    # --- Leases
+
+    @lemma("clocks")
+    def moments_have_come(self) -> bool:
+        """No lease begins in the future, and the present moment is not old."""
+        return not self.leases or (
+            self.old_before <= self.true_time
+            and all(self.lease_began[n, i] <= self.true_time for n in Node for i in Index)
+        )
+
+    @lemma("clocks")
+    def old_leases_are_expired(self) -> bool:
+        """A lease from an old moment has ended on its leader's clock."""
+        return not self.leases or self.leases_have_ended_before(self.old_before)
+
+    @lemma("clocks")
+    def noticed_entries_exist(self) -> bool:
+        """A leader has made the entry for which a node waits."""
+        return not self.leases or all(
+            self.started(u) and self.noticed_index[n] <= self.leader_log[u].last
+            for n in Node
+            if self.noticed_index[n] > 0
+            for u in Term
+            if u == self.noticed_term[n]
+        )
+
+    @lemma("clocks")
+    def waits_begin_after_leases(self) -> bool:
+        """A wait began after the leases of all entries up to the noticed one.
+
+        The index and the term of that entry determine those before it. So the wait still serves
+        if the node loses these entries and gets them back.
+        """
+        return not self.leases or all(
+            self.lease_began[p, i] <= self.wait_began[n]
+            for n in Node
+            for u in Term
+            if u == self.noticed_term[n]
+            for i in self.leader_log[u].indices()
+            if i <= self.noticed_index[n]
+            for t in Term
+            if self.leader_log[u][i].term == t
+            for p in Node
+            if self.role[p] == Role.LEADER and self.current_term[p] == t
+        )
+
+    @lemma("clocks")
+    def leaders_wait_for_their_logs(self) -> bool:
+        """A leader's wait began after the leases of all earlier leaders in its log."""
+        return not self.leases or all(
+            self.noticed_index[n] > 0 and self.lease_began[p, i] <= self.wait_began[n]
+            for n in Node
+            if self.role[n] == Role.LEADER
+            for i in self.log[n].indices()
+            for t in Term
+            if self.log[n][i].term == t and t < self.current_term[n]
+            for p in Node
+            if self.role[p] == Role.LEADER and self.current_term[p] == t
+        )
+
+    @lemma("clocks")
+    def waits_outlast_leases(self) -> bool:
+        """Once a leader's wait is over, its log gives no lease to an earlier leader.
+
+        DeployedRaft has no clocks, and requires this in a guard.
+        """
+        return not self.leases or all(
+            i <= self.expired[p]
+            for n in Node
+            if self.role[n] == Role.LEADER and self.old_leases_have_ended(n)
+            for i in self.log[n].indices()
+            for t in Term
+            if self.log[n][i].term == t and t < self.current_term[n]
+            for p in Node
+            if self.role[p] == Role.LEADER and self.current_term[p] == t
         )

@@ -187,4 +187,22 @@ _OF_A_CHANGE = (
     ),
 )
 
-RULES = (*_FIGURE_2, *_OF_A_WRITE, *_OF_A_READ, *_OF_A_CHANGE)
+_WITH_LEASES = _TWO_TERMS.replace(index=2, leases=1, moment=1)
+_LEASES = ("begin_lease_wait", "read_by_lease")
+# One node is a quorum, so it deposes the other one in few steps.
+_OUTLIVED = Search(
+    _WITH_LEASES.replace(node=2),
+    ("one_candidate_per_term", "one_node_runs_ahead", "no_refusals", *_FEW),
+    (*_COPIES, *_LEASES, "expire_lease", "let_time_pass"),
+    quorums={"node": weighted((1, 0))},
+)
+
+_OF_A_LEASE = (
+    deployed_raft.WAIT_FOR_OLD_LEASES.broken_at(_OUTLIVED),
+    deployed_raft.READ_WITHIN_THE_LEASE.broken_at(_OUTLIVED),
+    deployed_raft.LEASE_OF_THE_TERM.broken_at(
+        _with_a_crash(_WITH_LEASES.replace(node=1), (), (*_LEADS, *_LEASES))
+    ),
+)
+
+RULES = (*_FIGURE_2, *_OF_A_WRITE, *_OF_A_READ, *_OF_A_CHANGE, *_OF_A_LEASE)

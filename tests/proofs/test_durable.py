@@ -11,6 +11,7 @@ from model_check.prove.obligations import Obligation, obligations_of, untouched
 from model_check.prove.proof import Selection, prove
 from model_check.prove.prover import Limits, Prover
 from proofs import find_proof
+from proofs.deployed.drift import timers_keep_their_bounds
 from proofs.durable_raft import DurableRaftProof
 from spec.durable_raft import DurableRaft
 from spec.language import ir
@@ -63,6 +64,11 @@ def test_the_lemmas_hold_in_a_run_with_crashes_or_a_deposed_reader(rule):
     assert play.violated == set()
 
 
+def test_the_bounds_of_the_timers_need_the_whole_margin():
+    short = timers_keep_their_bounds(lambda lease, drift: lease * (1 + 2 * drift))
+    assert z3.Solver().check(z3.Not(short)) == z3.sat
+
+
 NEEDED_BY = {
     "a vote waits for the write": ("handle_vote_reply", "counted_votes_are_on_disk"),
     "a request for votes waits": ("handle_request_vote", "candidates_of_others_are_on_disk"),
@@ -103,6 +109,9 @@ def test_the_proof_fails_without_a_rule():
 @pytest.mark.slow
 def test_the_whole_proof():
     found = prove(LOAD, jobs=1)
-    assert (found.verdict, found.to_json()["switches"]) == ("proved", ["members", "reads"])
+    assert (found.verdict, found.to_json()["switches"]) == (
+        "proved",
+        ["members", "reads", "leases"],
+    )
     assert [caveat for caveat in found.caveats if not caveat.routine] == []
     assert {fact.name for fact in FACTS} < {outcome.obligation.lemma for outcome in found.outcomes}

@@ -6,6 +6,8 @@ import pytest
 
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.spec_digest import spec_digest
+from model_check.prove.processes import IN_THIS_PROCESS
+from model_check.prove.proof import Selection, prove
 from spec.durable_raft import DurableRaft
 from spec.language import ScopeError
 from tests.released.surface import STORED
@@ -33,3 +35,12 @@ def test_a_subclass_keeps_its_digest_and_its_fixed_members(own, name, digest):
     assert spec_digest(spec().ir) == digest
     with pytest.raises(ScopeError, match=f"{name} does not take over the optional part"):
         spec(spec.default_scope.replace(members=1))
+
+
+@pytest.mark.slow
+def test_a_users_lemmas_still_follow_from_the_shipped_ones(tmp_path):
+    stored = STORED.with_name("d62713c0") / "durable_raft_lemmas.py.txt"
+    proof = find_protocol(f"{shutil.copy(stored, tmp_path / 'more_lemmas.py')}:More")
+    selection = Selection(("readers_stay", "winners_voted"), ("implied",))
+    found = prove(lambda: proof, selection=selection, jobs=IN_THIS_PROCESS)
+    assert (found.verdict, len(found.outcomes)) == ("partly_proved", 2)

@@ -1,6 +1,6 @@
 """Plays scripted runs of DurableRaft: for a rule, one that it prevents."""
 
-from spec.durable_raft import Echo, Probe, Round
+from spec.durable_raft import Echo, Moment, Probe, Round
 from spec.language import Scope, Set, State, Step
 from spec.quorums import weighted
 from spec.raft import Node
@@ -20,10 +20,13 @@ SENDERS = {
 class Play:
     """Takes steps in CPython, and notes the invariants that a state violates."""
 
-    def __init__(self, spec, without=(), alone=False, members=False):
+    def __init__(self, spec, without=(), alone=False, members=False, leases=False):
         """With `alone`, node A is a quorum by itself."""
         quorums = {"node": weighted((1, 0, 0))} if alone else None
-        self.spec = spec(SCOPE.replace(members=int(members)), without=without, quorums=quorums)
+        scope = SCOPE.replace(
+            members=int(members), **({"leases": 1, "moment": 2} if leases else {})
+        )
+        self.spec = spec(scope, without=without, quorums=quorums)
         [self.state] = self.spec.initial_states()
         self.steps = []
         self.newest = {}
@@ -360,3 +363,43 @@ def crash_takes_a_change_back(r):
     r.change(A, A)
     r.commit_alone(A)
     r.elect(C, B, 3)
+
+
+def depose_a_leader_with_a_lease(r):
+    """A has a lease from moment 0. B wins the next term, and its entry is on a quorum."""
+    r.replicate(A, B, 1, A, B)
+    r.commit(A, B)
+    r.send(A, C)
+    r.take("begin_lease_wait", B)
+    r.replicate(B, C, 2, B, C)
+
+
+@without("wait for old leases", "no_stale_read")
+def commit_during_a_lease(r):
+    depose_a_leader_with_a_lease(r)
+    r.commit(B, C)
+    r.take("advance_commit", B, TWO)
+    r.take("read_by_lease", A)
+
+
+@without("read only within the lease", "no_stale_read")
+def read_after_the_lease(r):
+    depose_a_leader_with_a_lease(r)
+    r.take("expire_lease", A, ONE)
+    r.take("expire_lease", B, TWO)
+    r.take("let_time_pass", Moment(1), Moment(1))
+    r.commit(B, C)
+    r.take("advance_commit", B, TWO)
+    r.take("read_by_lease", A)
+
+
+@without("a lease needs an entry of the term", "no_stale_read")
+def lease_from_an_earlier_term(r):
+    """B knows of the first commit, but not of the second."""
+    r.elect(A, B, 1)
+    for _ in range(2):
+        r.append(A, B, A, B)
+        r.commit(A, B)
+    r.take("begin_lease_wait", B)
+    r.elect(B, C, 2)
+    r.take("read_by_lease", B)

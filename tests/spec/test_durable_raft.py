@@ -1,18 +1,27 @@
-"""DurableRaft: its counts, its witnesses, what it leaves out, and what each rule prevents."""
+"""DurableRaft: its counts, its witnesses, its switches, and what each rule prevents."""
 
 import pytest
 
-from ionian.cli.main import run
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.trace import Origin, Trace, first_wrong_step
 from model_check.explore.check import check
 from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
 from spec.deployed_raft import DeployedRaft
-from spec.durable_raft import DurableRaft, Round
-from spec.language import Scope, ScopeError, Set
-from spec.language.errors import ForbiddenByRule
+from spec.durable_raft import DurableRaft, Moment, Round
+from spec.language import Scope, Set
+from spec.language.errors import ForbiddenByRule, NotEnabled
 from spec.replicated_log import Value
-from tests.spec.durable_play import ONE, PREVENTED, TWO, A, B, C, Play, term_is_led_twice
+from tests.spec.durable_play import (
+    ONE,
+    PREVENTED,
+    TWO,
+    A,
+    B,
+    C,
+    Play,
+    depose_a_leader_with_a_lease,
+    term_is_led_twice,
+)
 
 ONE_TERM = DurableRaft.default_scope.replace(term=1)
 BY_RULE = {experiment.rule: experiment for experiment in EXPERIMENTS["DurableRaft"]}
@@ -22,12 +31,12 @@ BY_RULE = {experiment.rule: experiment for experiment in EXPERIMENTS["DurableRaf
 def test_a_rule_refuses_a_run_that_would_violate_a_property(rule):
     steps, violated = PREVENTED[rule]
     alone = steps is term_is_led_twice
-    members = "members" in BY_RULE[rule].scope.sizes
-    careful = Play(DurableRaft, alone=alone, members=members)
+    switches = {name: name in BY_RULE[rule].scope.sizes for name in ("members", "leases")}
+    careful = Play(DurableRaft, alone=alone, **switches)
     with pytest.raises(ForbiddenByRule):
         steps(careful)
     assert careful.violated == set()
-    careless = Play(DurableRaft, without=(rule,), alone=alone, members=members)
+    careless = Play(DurableRaft, without=(rule,), alone=alone, **switches)
     steps(careless)
     assert violated in careless.violated
 
@@ -92,11 +101,52 @@ def test_the_witnesses_that_need_more_than_the_default_scope():
     assert play.violated == set()
 
 
-def test_leases_are_refused(capsys):
-    with pytest.raises(ScopeError, match="DurableRaft does not cover `leases`"):
-        DurableRaft(ONE_TERM.replace(leases=1))
-    assert run(["check", "durable-raft", "--leases", "1"]) == 2
-    assert "unknown option --leases" in capsys.readouterr().err
+def test_a_deposed_leader_reads_until_its_lease_ends_and_then_its_successor_does():
+    play = Play(DurableRaft, leases=True)
+    play.replicate(A, B, 1, A, B)
+    play.commit(A, B)
+    play.send(A, C)
+    play.take("begin_lease_wait", B)
+    play.take("let_time_pass", Moment(1), Moment(0))
+    play.replicate(B, C, 2, B, C)
+    play.take("read_by_lease", A)
+    with pytest.raises(NotEnabled):
+        play.take("let_time_pass", Moment(1), Moment(1))
+    play.take("expire_lease", A, ONE)
+    play.take("let_time_pass", Moment(1), Moment(1))
+    play.commit(B, C)
+    play.take("advance_commit", B, TWO)
+    play.take("read_by_lease", B)
+    assert (play.state.committed.last, play.violated) == (2, set())
+
+
+def test_a_clock_that_is_too_slow_gives_a_stale_read():
+    class SlowClock(DurableRaft, variant=True):
+        optional_parts = DurableRaft.optional_parts
+
+        def leases_have_ended_before(self, moment: Moment) -> bool:
+            return True
+
+    play = Play(SlowClock, leases=True)
+    depose_a_leader_with_a_lease(play)
+    play.take("let_time_pass", Moment(1), Moment(1))
+    play.commit(B, C)
+    play.take("advance_commit", B, TWO)
+    play.take("read_by_lease", A)
+    assert play.violated == {"no_stale_read"}
+
+
+def test_a_replaced_last_entry_needs_a_new_wait():
+    play = Play(DurableRaft, leases=True)
+    play.replicate(A, B, 1)
+    play.take("begin_lease_wait", B)
+    play.take("restart", A)
+    play.elect(C, A, 2)
+    play.append(C, B)
+    with pytest.raises(NotEnabled):
+        play.elect(B, A, 3)
+    play.take("begin_lease_wait", B)
+    play.take("become_leader", B)
 
 
 def test_a_crash_brings_back_the_configuration_of_the_disk():
@@ -206,6 +256,8 @@ def test_a_search_shows_that_a_rule_is_necessary(rule):
     experiment = BY_RULE[rule]
     result = run_experiment(DurableRaft, experiment).result
     assert result.verdict == "violated"
-    assert (result.property == "no_stale_read") == ("reads" in experiment.scope.sizes)
+    assert (result.property == "no_stale_read") == bool(
+        {"reads", "leases"} & {*experiment.scope.sizes}
+    )
     whole = DurableRaft(result.trace.origin.scope, quorums=experiment.quorums)
     assert first_wrong_step(whole, result.trace) != ""
