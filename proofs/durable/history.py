@@ -14,7 +14,7 @@ class DurableHistory(DeployedRaftProof, DurableRaft):
 
     optional_parts = DurableRaft.optional_parts
     order = (Term, Node, Index, Round, Moment, Value)  # type: ignore[assignment]  # more sorts
-    dropped_lemmas = (  # type: ignore[assignment]  # a longer tuple
+    dropped_lemmas = (  # a longer tuple
         # A node remembers a vote from its disk. That it was cast matters to no lemma here.
         "remembered_vote_was_cast",
         # Changing quorums make this one false.
