@@ -43,7 +43,8 @@ SCOPE = replace(
         "configurations": "",
         "latest_members": "",
         "change_members": """Raft.change_members Raft.change_members(learners)
-            Raft.change_members(voters:Iterable[int])""",
+            Raft.change_members(voters:Iterable[int])
+            Raft.change_members(learners:Iterable[int])""",
         **fixed.SCOPE.proved,
     },
     assumptions=_with(
