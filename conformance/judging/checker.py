@@ -5,7 +5,7 @@ implementation, and describes what differs.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, TypeAlias
 
 from conformance.judging.describe import describe_event
@@ -81,13 +81,6 @@ class RefinementChecker(ABC):
         """Check the state after an event.
 
         RefinementViolation if no steps of the spec lead there.
-        """
-
-    @abstractmethod
-    def abstract_state(self) -> Hashable:
-        """The spec's state without the names of nodes and the size of numbers.
-
-        It guides the search for runs, and decides no verdict.
         """
 
     def covered(self) -> Collection[str]:

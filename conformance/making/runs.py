@@ -13,7 +13,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from conformance.judging.checker import RefinementChecker
-from conformance.judging.progress import World, bare_majority, draw_strain, draw_world
+from conformance.judging.progress import bare_majority, draw_strain
 from conformance.judging.violation import BrokenDuty
 from conformance.making.chaos import Chaos, Recorder, Situation
 from conformance.making.cluster import Play, ScriptedCluster
@@ -43,7 +43,7 @@ _REPEATED_SIZES = (2, 5, 7, 8)
 _BRIEF = 5
 """The number of brief runs of a seed."""
 _BRIEF_EVENTS = 1_000
-GUIDED, SCRIPTED, UNDECIDED = "guided runs", "scripted runs", "undecided"
+SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
 ROUTED = "runs from the explorer"
 STRAINED = "runs with lasting faults"
@@ -59,10 +59,6 @@ _MORE_ACTIONS = {"silence": 1, "poll": 2}
 """Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
 BY_HAND = SCRIPTED
 """Its former name."""
-_GUIDED_SEEDS = range(5, 1 << 62, 3)
-"""These seeds have a guided search, too.
-It needs many runs to learn, and must not depend on other seeds.
-"""
 
 Scenario: TypeAlias = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""
@@ -100,7 +96,6 @@ class Runs:
         situations: Events that belong together. They happen in random runs, and in short runs of
             their own.
         weighted: Whether the implementation accepts other quorum systems than majorities.
-        guided_runs: The number of runs in a guided search. No shipped implementation has any.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
         beliefs: What the checker compares if the nodes show it.
@@ -127,7 +122,6 @@ class Runs:
     workload: Workload = Workload()
     situations: Sequence[Situation] = ()
     weighted: bool = False
-    guided_runs: int = 0
     make_node: str = ""
     routes: Sequence[Route] = ()
     beliefs: Sequence[str] = ()
@@ -162,9 +156,7 @@ class Runs:
         """After runs without a failure: raise IonianError if some were beyond the checker."""
 
     def run(self, seed: int, nodes: int) -> Outcome:
-        """The runs of one seed, up to the first that fails:
-        short ones, one in which anything may happen, one in simulated time, and guided ones.
-        """
+        """The runs of one seed, up to the first that fails."""
         total = Outcome(0, 0, runs=0)
         for planned in self.plan(seed, nodes):
             total += self.make(planned)
@@ -192,7 +184,7 @@ class Runs:
             raise _NoStart(Failure(error, play, 0)) from error
 
     def plan(self, seed: int, nodes: int) -> Iterator[Callable[[], Outcome]]:
-        """The runs of a seed, not yet made. Only guided ones depend on those before them."""
+        """The runs of a seed, not yet made. None depends on those before it."""
 
         def some(run: Callable[[int, int, int], Outcome], count: int) -> list[partial[Outcome]]:
             return [partial(run, number, seed, nodes) for number in range(count)]
@@ -224,11 +216,6 @@ class Runs:
         for number in range(self.brief_runs):
             name = f"brief run {number} of {seed}"
             yield partial(self._random_run, name, seed, nodes, _BRIEF_EVENTS, brief=True)
-        if seed in _GUIDED_SEEDS and nodes > 1:
-            guide = Guide(self.cluster, nodes, Random(f"guide {seed}"))
-            for number in range(self.guided_runs):
-                world = draw_world if number % 10 == 9 else bare_majority
-                yield partial(self.guided, guide, nodes, world)
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""
@@ -306,33 +293,6 @@ class Runs:
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
 
-    def guided(
-        self,
-        guide: Guide,
-        nodes: int,
-        world: Callable[[Random, ScriptedCluster], World] | None = None,
-    ) -> Outcome:
-        """The run of a guide's next schedule.
-
-        At its end, the cluster must serve clients in a world, if one is given.
-        """
-        schedule = guide.draw()
-        cluster = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
-        covered = Counter([GUIDED])
-
-        def go() -> None:
-            player, states = Player(cluster), []
-            for action in schedule.actions:
-                player.play(action)
-                states.append(cluster.checker.abstract_state())
-            guide.learn(schedule, states)
-            if world is not None:
-                covered[UNDECIDED] += not cluster.recover(
-                    world(Random(len(cluster.moves)), cluster)
-                )
-
-        return self._followed(go, cluster.checker, cluster.play, covered)
-
     def featured(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run with optional features, in which large actions and single events take turns."""
         assert self.draw_features is not None, "the implementation has optional features"
@@ -348,7 +308,7 @@ class Runs:
             settle(cluster)
             player = Player(cluster)
             between = random.choice([0, 0, 5, 20])
-            for action in guide.draw().actions:
+            for action in guide.draw():
                 if random.random() < 0.3:
                     player.try_next_stage(action, random)
                 player.play(action)
@@ -430,11 +390,8 @@ class Runs:
         def go() -> None:
             route.follow(cluster, random)
             player = Player(cluster)
-            for action in (
-                Guide(self.cluster, nodes, random, cluster.optional_events())
-                .draw()
-                .actions[:_AFTER_A_ROUTE]
-            ):
+            guide = Guide(self.cluster, nodes, random, cluster.optional_events())
+            for action in guide.draw()[:_AFTER_A_ROUTE]:
                 player.play(action)
             covered[UNDECIDED] += not cluster.recover(bare_majority(random, cluster))
 

@@ -1,18 +1,13 @@
-"""Runs made of large actions, such as a whole election,
-and a search among them that the spec guides.
+"""Runs made of large actions, such as a whole election.
 
-A schedule is a list of actions. It means something in every state, so it can be cut and changed
-freely. An action delivers only the messages that it causes. All others stay on their links until an
-action asks for old messages. So messages outlive terms and restarts.
-
-The search keeps each schedule that brings the spec to a new abstract state, and varies those whose
-state is still rare (Gulcan et al., "Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025).
+A schedule is a list of actions. It means something in every state, so it can follow any other run.
+An action delivers only the messages that it causes. All others stay on their links until an action
+asks for old messages. So messages outlive terms and restarts.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
@@ -23,13 +18,9 @@ from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
 from conformance.making.swarm import varied
 
 _LENGTH = 40
-"""The number of random actions in a new schedule. A variation adds half as many."""
-_LONGEST = 40
-"""Longer beginnings take too long to repeat."""
+"""The number of actions in a schedule."""
 _STAGE_ROUNDS = 6
 """Most stages end within so many rounds of messages."""
-_RIVALS = 16
-"""The rarest of so many random states is chosen."""
 _KINDS = {
     "elect": 5,
     "propose": 5,
@@ -59,13 +50,6 @@ class Action(NamedTuple):
     """The number of other nodes that take part."""
     hops: int
     """How often messages travel: 1 for the requests alone, 2 with their replies, and so on."""
-
-
-class Schedule(NamedTuple):
-    """A run. The seed gives the settings of its cluster."""
-
-    seed: int
-    actions: tuple[Action, ...]
 
 
 class Route(Protocol):
@@ -204,7 +188,7 @@ class Player:
 
 
 class Guide:
-    """Draws schedules, and learns from the abstract states that they reach."""
+    """Draws schedules from the actions that a cluster has."""
 
     def __init__(
         self,
@@ -223,39 +207,13 @@ class Guide:
             kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights
         }
         self._kinds |= more or {}
-        self.visits: Counter[Hashable] = Counter()
-        """The number of runs that have reached each state."""
-        self._corpus: dict[Hashable, Schedule] = {}
-        """The shortest known schedule that leads to each state."""
 
-    def draw(self) -> Schedule:
-        """The next schedule. Most lead to a rare state, and go on from there in a new way."""
+    def draw(self) -> list[Action]:
+        """The next schedule."""
         random = self._random
-        start = Schedule(random.randrange(1_000_000), ())
-        if self._corpus and random.random() < 0.7:
-            start = self._corpus[
-                min(random.choices([*self._corpus], k=_RIVALS), key=self.visits.__getitem__)
-            ]
+        random.randrange(1_000_000)  # without this draw, a stored seed would name another run
         weights = varied(self._kinds, random, needed=("elect", "propose"))
-        return Schedule(
-            start.seed,
-            (
-                *start.actions,
-                *map(
-                    self._action,
-                    random.choices(
-                        [*self._kinds], weights, k=_LENGTH // 2 if start.actions else _LENGTH
-                    ),
-                ),
-            ),
-        )
-
-    def learn(self, schedule: Schedule, states: Sequence[Hashable]) -> None:
-        """Note the state after each action of a schedule."""
-        self.visits.update({*states})
-        for length, state in enumerate(states[:_LONGEST], 1):
-            if state not in self._corpus or length < len(self._corpus[state].actions):
-                self._corpus[state] = Schedule(schedule.seed, schedule.actions[:length])
+        return [self._action(kind) for kind in random.choices([*self._kinds], weights, k=_LENGTH)]
 
     def _action(self, kind: str) -> Action:
         random, nodes = self._random, len(self._ids)

@@ -68,7 +68,6 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
         {},
         {},
         situations=SITUATIONS,
-        guided_runs=0,
         strained_runs=4 if progress else 0,
         make_node=make_node,
         optional_checks={APPLIED: "applied commands (list them in the node's `applied`)"},

@@ -31,7 +31,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections import Counter
-from collections.abc import Hashable, Iterable
+from collections.abc import Iterable
 from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeAlias
@@ -120,25 +120,6 @@ class PaxosChecker(RefinementChecker):
     @abstractmethod
     def choose(self, m: Any) -> None:
         """A quorum has voted for a proposal."""
-
-    def abstract_state(self) -> Hashable:
-        """For each acceptor: the rank of its ballot, whether the ballot is its own,
-        and for which of the three latest proposals it has voted.
-        """
-        ballots, latest = self.run.peek("max_bal"), list(islice(reversed(self.voters.items()), 3))
-        order = sorted(
-            {b for b in ballots.values() if b is not None} | {m.ballot for m, _ in latest}
-        )
-        acceptors = [
-            (order.index(b), self.translation.is_own(a, b), *(a in voters for _, voters in latest))
-            for a, b in ballots.items()
-            if b is not None
-        ]
-        return (
-            *sorted(acceptors),
-            *(order.index(m.ballot) for m, _ in latest),
-            len({m.value for m, _ in latest}),
-        )
 
     # --- Steps
 

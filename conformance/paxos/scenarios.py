@@ -100,4 +100,4 @@ RUNS = Runs(
     has_lax_callers=True,
     proof="paxos",
 )
-"""How `impl/paxos` is run. Plain chance finds more here than guided runs."""
+"""How `impl/paxos` is run."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
 from operator import attrgetter
@@ -130,25 +130,6 @@ class Checker(RefinementChecker):
         and the invariant of the code's proof.
         """
         return self.beliefs.shown | {MONITORED} | self.sampler.findings | self._off
-
-    def abstract_state(self) -> Hashable:
-        """For each node: whether it leads, the ranks of its log by last term and by length,
-        and whether its log conflicts with the most recent one.
-        """
-        logs = {s.node: self.run.peek("log", s.node) for s in self.nodes.values()}
-        ends = {n: (log[-1].term if log else 0, len(log)) for n, log in logs.items()}
-        terms, lengths = (sorted({*column}) for column in zip(*ends.values(), strict=True))
-        best = logs[max(ends, key=ends.__getitem__)]
-        nodes = [
-            (
-                self.run.peek("role", n) is Role.LEADER,
-                terms.index(term),
-                lengths.index(length),
-                logs[n][-1:] != best[length - 1 : length],
-            )
-            for n, (term, length) in ends.items()
-        ]
-        return *sorted(nodes), len(self.run.peek("committed")) < len(best)
 
     # --- Events
 

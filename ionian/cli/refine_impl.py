@@ -26,7 +26,7 @@ from conformance.campaign import (
 from conformance.judging.progress import Stuck
 from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
-from conformance.making.runs import GUIDED, ROUTED, SCRIPTED, STRAINED
+from conformance.making.runs import ROUTED, SCRIPTED, STRAINED
 from conformance.own_raft.harness.skeleton import write_skeleton
 from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
@@ -267,7 +267,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     if kinds := [
         f"{number(campaign.covered[kind])} {kind}"
-        for kind in (SCRIPTED, GUIDED, ROUTED, STRAINED)
+        for kind in (SCRIPTED, ROUTED, STRAINED)
         if campaign.covered[kind]
     ]:
         put(out, f"including {listed(kinds)}", 2)

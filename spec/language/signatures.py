@@ -8,7 +8,6 @@ from spec.language import ir
 from spec.language.annotations import (
     read_type,
 )
-from spec.language.live.marks import KINDS
 from spec.language.quorum_kinds import DeclaredQuorums, named_by
 from spec.language.source import Source
 from spec.language.types import (
@@ -19,18 +18,6 @@ from spec.language.types import (
     Type,
 )
 from spec.language.values.functions import members_of_kind
-
-
-def decoration(tree: ast.FunctionDef) -> str:
-    """The kind of a method by its text alone.
-
-    The parser asks the live function instead: `Definition.kind`.
-    """
-    written = (
-        ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
-        for decorator in tree.decorator_list
-    )
-    return next((name for name in written if name in KINDS), "init" if tree.name == "init" else "")
 
 
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:

@@ -5,11 +5,9 @@ from typing import get_args
 
 import pytest
 
-from conformance.judging.progress import bare_majority
 from conformance.making.chaos import Chaos
 from conformance.making.echoes import echo
 from conformance.making.runs import UNDECIDED
-from conformance.making.schedules import Guide
 from conformance.making.situations import pass_time, rest
 from conformance.raft import RaftCluster
 from conformance.raft.routes.follow import stored_routes
@@ -85,6 +83,5 @@ def test_messages_of_every_kind_come_back():
 
 def test_every_kind_of_run_counts_an_undecided_recovery(monkeypatch):
     monkeypatch.setattr(RaftCluster, "recover", lambda *_: False)
-    guided = RUNS.guided(Guide(RaftCluster, 3, Random(0)), 3, bare_majority)
-    for outcome in (guided, RUNS.routed(0, 0, 3), RUNS.featured(0, 0, 3), RUNS.chaos(0, 3, 10)):
+    for outcome in (RUNS.routed(0, 0, 3), RUNS.featured(0, 0, 3), RUNS.chaos(0, 3, 10)):
         assert outcome.covered[UNDECIDED] == 1

@@ -31,10 +31,6 @@ BAD = sorted(DATA.glob("bad-*.gz"))
 EXAMPLE = Path(__file__).parents[4] / "shared" / "data" / "etcd-raft-example.ndjson.gz"
 
 
-def lines_of(path: Path) -> list[dict[str, object]]:
-    return [json.loads(line) for line in gzip.decompress(path.read_bytes()).decode().splitlines()]
-
-
 def lines_of_text(path: Path) -> list[dict[str, Any]]:
     return [json.loads(line) for line in path.read_text().splitlines()]
 
