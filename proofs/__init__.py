@@ -1,5 +1,6 @@
-"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size:
-lemmas, each with its reason in words, each checked by Z3.
+"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size.
+
+Each lemma gives its reason in words, and Z3 checks it.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves
 them. The safety properties follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says

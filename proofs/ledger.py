@@ -48,8 +48,9 @@ class Search:
         self.prover, self.seeds = prover, seeds
 
     def slowest(self, query: Query, support: Support, limit: float) -> float | None:
-        """The most seconds (of the processor) that a support takes over all seeds;
-        None where it does not serve with each of them.
+        """The most processor seconds that a support takes with any seed.
+
+        Returns None if it fails with some seed.
         """
         limits, worst = self.prover.limits, 0.0
         for seed in range(self.seeds):
@@ -68,8 +69,9 @@ class Search:
     def support(
         self, query: Query, obligation: Obligation, known: Support | None
     ) -> tuple[Support, float] | None:
-        """A quick support from which nothing can be left out, else the quickest;
-        None where there is none.
+        """A quick support from which nothing can be left out, or else the quickest one.
+
+        Returns None if there is no support.
         """
         usable = {*self.prover.usable(obligation), *self.prover.encoding.totality}
         if known is not None and set(known) <= usable:
@@ -203,8 +205,9 @@ def steps_to_keep(needs: Needs) -> list[WrongStep]:
 )
 @click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
 def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
-    """Search the supports of SPEC's obligations and the steps that need them,
-    and write both files.
+    """Find the supports of SPEC's obligations, and the steps that need them.
+
+    The command writes both files.
     """
     protocol = find_proof(spec)
     check_provable(protocol)

@@ -1,5 +1,6 @@
-"""Why Multi-Paxos is safe: an inductive invariant of `spec/multi_paxos.py`, for any number of
-slots.
+"""Why Multi-Paxos is safe, for any number of slots.
+
+The lemmas form an inductive invariant of `spec/multi_paxos.py`.
 
 It is the argument of `paxos.py`, once for each slot. The slots share one thing, an acceptor's
 `max_bal`. A vote in another slot can only raise it, and no lemma minds a higher `max_bal`.
@@ -56,8 +57,7 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("acceptors")
     def votes_bind(self) -> bool:
-        """After a vote, neither the acceptor's `max_bal` nor its `max_vote` for the slot is ever in
-        a lower ballot.
+        """An acceptor's `max_bal` and `max_vote` for a slot are never below a vote it cast there.
 
         So `max_vote`, which `phase_1b` reports, is the acceptor's highest vote in the slot.
         """
@@ -69,8 +69,7 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("acceptors")
     def last_vote_was_cast(self) -> bool:
-        """If an acceptor's `max_vote` for a slot names a vote, the acceptor has cast it in this
-        slot.
+        """If an acceptor's `max_vote` for a slot names a vote, it has cast this vote there.
 
         A promise reports `max_vote`, so a promise reports only real votes.
         """
@@ -94,8 +93,7 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("proposals")
     def promises_report_votes(self) -> bool:
-        """If a promise reports a vote for a slot, its acceptor has cast it there, in a lower
-        ballot.
+        """If a promise reports a vote for a slot, its acceptor cast it there in a lower ballot.
 
         So the value that `phase_2a` adopts was proposed before, and was safe then.
         """
@@ -123,8 +121,7 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("safety")
     def proposals_are_safe(self) -> bool:
-        """If a value is proposed for a slot, no quorum has chosen or can still choose another value
-        there in a lower ballot.
+        """In a proposal's slot, no other value is or can still be chosen in a lower ballot.
 
         This is the invariant P2c of section 2.2, for each slot. `agreement` follows: two chosen
         values were both proposed, and the proposal in the higher ballot excludes the other value.
@@ -156,8 +153,7 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("leases", uses=("running_grants_bind",))
     def grants_go_up(self) -> bool:
-        """An acceptor that has voted for a lease has promised its ballot, and its votes for lower
-        ballots have ended.
+        """A voter for a lease has promised its ballot, and its votes for lower ballots have ended.
 
         The promise keeps the acceptor from renewing them. So they have ended for good.
         """

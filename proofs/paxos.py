@@ -1,5 +1,6 @@
-"""Why Single-Decree Paxos is safe:
-an inductive invariant of `spec/paxos.py`, for any acceptors, ballots, values and quorums.
+"""Why Single-Decree Paxos is safe, for any acceptors, ballots, values and quorums.
+
+The lemmas form an inductive invariant of `spec/paxos.py`.
 
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Paxos.tla`.
 """
@@ -33,9 +34,7 @@ class PaxosProof(Paxos):
         return any(m.acceptor == a and m.ballot == b for m in self.accepteds)
 
     def shows_safe(self, q: Quorum[Acceptor], b: Ballot, v: Value) -> bool:
-        """Whether q has promised b, and v is the value of the highest ballot below b in which a
-        member voted, if any.
-        """
+        """Whether q has promised b, and v is the value of its highest vote below b, if any."""
         promised = all(not self.below(self.max_bal[a], b) for a in q)
         return promised and (
             not any(self.voted_in(a, c) for a in q for c in Ballot if c < b)
@@ -60,8 +59,7 @@ class PaxosProof(Paxos):
 
     @lemma("acceptors")
     def votes_bind(self) -> bool:
-        """After an acceptor votes in a ballot, neither its `max_bal` nor the ballot of its
-        `max_vote` is ever below that ballot.
+        """An acceptor's `max_bal` and `max_vote` are never below a ballot in which it has voted.
 
         Without this lemma, `phase_1b` could report a vote that is not the acceptor's highest one,
         and `promises_report_the_highest` would break.
@@ -95,8 +93,7 @@ class PaxosProof(Paxos):
 
     @lemma("proposals")
     def promises_report_votes(self) -> bool:
-        """If a promise reports a vote, its acceptor has cast this vote, in a ballot below the
-        promised one.
+        """If a promise reports a vote, its acceptor has cast this vote in a lower ballot.
 
         Without this lemma, `phase_2a` could adopt a value that nobody voted for, and
         `proposals_are_safe` would break.
@@ -137,8 +134,7 @@ class PaxosProof(Paxos):
 
     @lemma("safety")
     def proposals_are_safe(self) -> bool:
-        """If a value is proposed in a ballot, no quorum has chosen or can still choose another
-        value in a lower ballot.
+        """If a value is proposed, no other value is or can still be chosen in a lower ballot.
 
         This is the invariant P2c of section 2.2. `agreement` follows: two chosen values were both
         proposed, and the proposal in the higher ballot excludes the other value.

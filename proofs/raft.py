@@ -1,5 +1,6 @@
-"""Why Raft is safe: an inductive invariant of `spec/raft.py`, for any number of nodes, terms,
-entries and messages.
+"""Why Raft is safe, for any number of nodes, terms, entries and messages.
+
+The lemmas form an inductive invariant of `spec/raft.py`.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), section 5.4.3, and Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B.
@@ -60,8 +61,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def choosable_is_in_candidates(self) -> bool:
-        """If a node has acknowledged a choosable entry and votes in a later term, its candidate has
-        this entry.
+        """A candidate has each choosable entry that any of its voters acknowledged in a past term.
 
         The voter compares logs before it votes (section 5.4.1), so the candidate has the voter's
         choosable entries. Without this lemma, `become_leader` could elect a node that lacks the
@@ -100,8 +100,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def later_leaders_agree(self) -> bool:
-        """Leaders of later terms have the same log up to a choosable entry as the leader that
-        created it.
+        """Up to a choosable entry, later leaders have the same log as the leader that created it.
 
         A leader that has the entry also has all entries before it (`leader_logs_follow_leaders`).
         `append_entries_keep_choosable` and `counted_entries_are_agreed` need this form
@@ -120,8 +119,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def later_entries_imply_choosable(self) -> bool:
-        """A log that contains an entry at least as recent as a choosable entry also contains the
-        choosable entry.
+        """A log with an entry at least as recent as a choosable entry also has the choosable one.
 
         An entry is more recent if its term is later, or if the terms are equal and its index is
         higher. An entry of a later term was created by a later leader, and this leader had the
@@ -162,8 +160,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def grants_keep_choosable(self) -> bool:
-        """If a node has acknowledged a choosable entry, every candidate with a log at least as up
-        to date has this entry.
+        """A candidate at least as up to date as a node that acknowledged a choosable entry has it.
 
         "Up to date" is the comparison of section 5.4.1: the candidate's last term is later, or the
         last terms are equal and its log is at least as long (section 5.4.3, steps 6 and 7). Without
@@ -184,8 +181,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def counted_entries_are_agreed(self) -> bool:
-        """If a leader counts an entry of its own term on a quorum, leaders of later terms have the
-        same log up to this entry.
+        """If a leader counts its term's entry on a quorum, later leaders share its log up to there.
 
         An entry counted on a quorum is choosable. So `advance_commit` may commit it and all entries
         before it: every later leader has them already (`leaders_have_what_is_committed`). For
@@ -204,8 +200,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def append_entries_keep_choosable(self) -> bool:
-        """If a log has a choosable entry, no AppendEntries of the same or a later term conflicts
-        with this log up to the entry.
+        """Up to a log's choosable entry, no AppendEntries from that term on conflicts with the log.
 
         So `handle_append_entries` removes neither the choosable entry nor an entry before it
         (`choosable_stays_in_logs`).
@@ -227,8 +222,7 @@ class RaftProof(RaftLogs):
 
     @lemma("messages")
     def append_entries_follow_on(self) -> bool:
-        """If a log has the entry that an AppendEntries names as the previous one, it equals the
-        leader's log up to this entry.
+        """A log with the previous entry of an AppendEntries equals the leader's log up to there.
 
         This is the induction step by which section 5.3 shows Log Matching. A follower that stores
         the entries after this check has the leader's log up to the last of them
@@ -278,8 +272,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def commit_points_are_justified(self) -> bool:
-        """Every commit point rests on an entry of its leader's own term that a quorum has
-        acknowledged in that term.
+        """Every commit point rests on an entry that a quorum acknowledged in the entry's own term.
 
         A leader commits by counting an entry of its own term (sections 5.3 and 5.4.2). The quorum
         that has acknowledged this entry shares a node with every quorum that elects a later leader
@@ -308,8 +301,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def leaders_have_what_is_committed(self) -> bool:
-        """The log of a term's leader contains every entry that was committed in this term or an
-        earlier one.
+        """The log of a term's leader has every entry committed in this term or an earlier one.
 
         This is Leader Completeness (section 5.4) for all leaders that ever were. Without this
         lemma, `become_leader` could elect a leader whose AppendEntries replace entries that other
@@ -338,8 +330,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def later_leaders_have_committed(self) -> bool:
-        """A committed entry is in the log of the leader that committed it and in the logs of all
-        later leaders.
+        """The leader that committed an entry has it in its log, and so do all later leaders.
 
         This says the same as `leaders_have_what_is_committed`, but with the terms of commitments
         instead of commit points. `counted_entries_match_committed` needs this form.
@@ -353,8 +344,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def append_entries_keep_committed(self) -> bool:
-        """An AppendEntries of a node's current term or a later one never conflicts with the node's
-        log up to its commit index.
+        """No AppendEntries from a node's term on conflicts with its log up to its commit index.
 
         So `handle_append_entries` never removes an entry that the node has applied. Without this
         lemma, `commit_within_log` would break.
@@ -370,8 +360,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def winner_has_committed(self) -> bool:
-        """A candidate with the votes of a quorum has every entry that was committed in an earlier
-        term.
+        """A candidate with the votes of a quorum has every entry committed in an earlier term.
 
         Two quorums share a node: the one that elects the candidate, and the one that has
         acknowledged the entry behind the commit point. So `become_leader` preserves
@@ -387,8 +376,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """If a leader counts an entry of its own term on a quorum, its log up to this entry agrees
-        with all committed entries.
+        """Up to its term's entry counted on a quorum, a leader's log agrees with the committed log.
 
         The leader also commits all entries before the counted one, and another leader may have
         committed some of them already. Without this lemma, `advance_commit` could commit two

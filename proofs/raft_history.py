@@ -1,5 +1,6 @@
-"""History variables for the proof of Raft:
-all votes, the log of each term's leader, acknowledgements, and commitments.
+"""History variables for the proof of Raft.
+
+They record all votes, the log of each term's leader, acknowledgements, and commitments.
 
 The parser of the language rejects a guard or a real variable that reads them, so the protocol is
 still that of `spec/raft.py`.
@@ -23,8 +24,10 @@ class Vote:
 
 @record
 class CommitPoint:
-    """How far the log is committed:
-    up to `index`, because a quorum has acknowledged entry `by` of the leader of `term`.
+    """How far the log is committed, and why.
+
+    It is committed up to `index`, because a quorum has acknowledged entry `by` of the leader of
+    `term`.
     """
 
     term: Term
@@ -83,9 +86,7 @@ class RaftHistory(Raft):
 
     @action
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """A follower that accepts an AppendEntries acknowledges the leader's log up to the last
-        entry in it.
-        """
+        """A follower that accepts a request acknowledges the log up to the request's last entry."""
         accepts = m.term >= self.current_term[n] and self.follows_on(n, m)
         super().handle_append_entries(n, m)
         if accepts:
@@ -114,8 +115,9 @@ class RaftHistory(Raft):
         return all(j <= other.last and log[j] == other[j] for j in log.indices() if j <= last)
 
     def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
-        """Whether quorum q has acknowledged term t's log up to i, or still can:
-        each member has, or is not yet in a later term.
+        """Whether quorum q has acknowledged term t's log up to i, or still can.
+
+        A member still can while it is not in a later term.
 
         An entry is choosable if this holds for its term, its index and some quorum. Its leader may
         then still commit it, even after a later leader was elected. So the proof of

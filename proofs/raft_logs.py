@@ -1,5 +1,6 @@
-"""Why a term of Raft has one leader, and therefore one log:
-the lemmas about votes, logs, messages and acknowledgements.
+"""Why a term of Raft has one leader, and therefore one log.
+
+The lemmas are about votes, logs, messages and acknowledgements.
 
 This is the first half of the proof of Raft. The second half is `proofs/raft.py`.
 """
@@ -19,8 +20,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("terms and votes")
     def votes_within_terms(self) -> bool:
-        """Every vote has a term of at least 1,
-        and both its voter and its candidate have reached that term.
+        """Every vote has a term of at least 1, which its voter and its candidate have reached.
 
         A node never returns to an earlier term (section 5.1), so `timeout` enters a term in which
         the node has not voted yet. Without this lemma, its vote for itself could be its second vote
@@ -49,8 +49,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("terms and votes")
     def vote_is_remembered(self) -> bool:
-        """If a node has voted in its current term, `voted_for` names the candidate that got the
-        vote.
+        """If a node has voted in its current term, `voted_for` names the candidate that it chose.
 
         `handle_request_vote` reads only `voted_for`. If a node forgot its vote, it would vote
         again, and `one_vote_per_term` would break. This is why Figure 2 keeps `voted_for` on stable
@@ -65,8 +64,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("terms and votes")
     def remembered_vote_was_cast(self) -> bool:
-        """If `voted_for` names a candidate, the node has voted for this candidate in its current
-        term.
+        """If `voted_for` names a candidate, the node has voted for it in its current term.
 
         A node that receives the same RequestVote twice grants it twice. By this lemma, the second
         grant is not a new vote. Otherwise `handle_request_vote` could add a vote after the node's
@@ -195,8 +193,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("log shape")
     def leader_log_terms_ordered(self) -> bool:
-        """In the log of a term's leader, the terms of the entries start at 1, never decrease,
-        and never exceed the leader's term.
+        """The terms in a leader's log never decrease, and lie between 1 and the leader's term.
 
         So an entry of a later term shows that the later leader has extended this log
         (`later_entries_imply_choosable`). Section 5.4.1 compares last terms for this reason.
@@ -226,8 +223,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("one log per term")
     def logs_follow_leaders(self) -> bool:
-        """For each entry in a node's log, the leader of the entry's term had the same log up to
-        this entry.
+        """Up to each of its entries, a node's log equals that of the leader of the entry's term.
 
         Log Matching follows (section 5.3): if two logs have an entry of the same term at the same
         index, both equal the log of one leader up to this index. `handle_append_entries` preserves
@@ -241,8 +237,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("one log per term")
     def leader_logs_follow_leaders(self) -> bool:
-        """For each entry in a leader's log, the leader of the entry's term had the same log up to
-        this entry.
+        """Up to each of its entries, a leader's log equals that of the leader of the entry's term.
 
         An AppendEntries may also carry entries of earlier terms. Without this lemma, a follower
         that stores them in `handle_append_entries` could break `logs_follow_leaders`.
@@ -280,8 +275,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("messages")
     def append_entries_are_slices(self) -> bool:
-        """The entries of an AppendEntries are a slice of its leader's log that starts after
-        `prev_log_index`.
+        """An AppendEntries carries a slice of its leader's log that starts after `prev_log_index`.
 
         So `handle_append_entries` stores only entries of this leader. Without this lemma,
         `logs_follow_leaders` would break (Figure 2, AppendEntries RPC, `entries[]`).
@@ -295,8 +289,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("messages")
     def append_entries_show_the_entry_before(self) -> bool:
-        """The `prev_log_term` of an AppendEntries is the term of the leader's entry at
-        `prev_log_index`.
+        """In an AppendEntries, `prev_log_term` is the term at `prev_log_index` in the leader's log.
 
         So the consistency check of `handle_append_entries` compares the follower's entry with the
         leader's entry (Figure 2, receiver rule 2). Without this lemma, `append_entries_follow_on`
@@ -312,8 +305,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("messages")
     def requests_show_the_log(self) -> bool:
-        """While a node is a candidate, its RequestVote shows the last index and the last term of
-        its log.
+        """While a node is a candidate, its RequestVote shows its log's last index and last term.
 
         A voter compares its log with the RequestVote, because it cannot see the candidate's log
         (section 5.4.1). Without this lemma, a node could vote for a log that the candidate does not
@@ -350,8 +342,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("acknowledgements")
     def replies_acknowledge(self) -> bool:
-        """If a reply reports success, the follower has acknowledged the leader's log up to the
-        reported index.
+        """A follower that reports a match has acknowledged the leader's log up to that index.
 
         A leader learns from replies which node has which entries. A reply may come late, but
         `acked` never decreases, so `handle_append_reply` preserves `matches_are_acknowledged`.
@@ -364,8 +355,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("acknowledgements")
     def matches_are_acknowledged(self) -> bool:
-        """A leader's `match_index` for a node never exceeds what this node has acknowledged in the
-        leader's term.
+        """A leader's `match_index` for a node is at most what the node acknowledged in that term.
 
         `advance_commit` counts `match_index`. Without this lemma, it could count a node that never
         had the entry, and `commit_points_are_justified` would break (section 5.3; Figure 2,

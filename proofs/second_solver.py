@@ -44,8 +44,9 @@ soon all that a refutation takes. The last one is for products of real numbers.
 
 @dataclass(frozen=True)
 class Opinion:
-    """What cvc5 says of one path's query:
-    `unsat` (confirmed), `sat` (contradicted) or `unknown`, and after how many seconds.
+    """What cvc5 says of one path's query, and after how many seconds.
+
+    The answer is `unsat` (confirmed), `sat` (contradicted) or `unknown`.
     """
 
     obligation: Obligation

@@ -1,5 +1,6 @@
-"""Why Voting is safe: an inductive invariant of `spec/voting.py`, for any acceptors, ballots,
-values and quorums.
+"""Why Voting is safe, for any acceptors, ballots, values and quorums.
+
+The lemmas form an inductive invariant of `spec/voting.py`.
 
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Voting.tla`.
 """
@@ -19,8 +20,7 @@ class VotingProof(Voting):
 
     @lemma("safety")
     def votes_are_safe(self) -> bool:
-        """If an acceptor votes for a value in a ballot, no quorum has chosen or can still choose
-        another value in a lower ballot.
+        """If a value gets a vote, no other value is or can still be chosen in a lower ballot.
 
         `vote_for` requires this of every vote (`ShowsSafeAt`). It stays true because `max_bal`
         never decreases. `agreement` follows.

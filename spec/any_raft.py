@@ -19,8 +19,9 @@ class AnyRaft(DeployedRaft):
 
     @action("{n} sends AppendEntries after entry {prev}, up to {last}, commit index {commit}")
     def send_any_entries(self, n: Node, prev: Index, last: Index, commit: Index) -> None:
-        """Leader n sends any part of its log, also what the receiver has,
-        and its commit index or an earlier one.
+        """Leader n sends any part of its log, with its commit index or an earlier one.
+
+        The receiver may have these entries already.
         """
         require(self.role[n] == Role.LEADER)
         require(prev <= last)
@@ -58,7 +59,8 @@ class AnyRaft(DeployedRaft):
 
     @action("{n} restarts with commit index {i}")
     def restart_with_commit_index(self, n: Node, i: Index) -> None:
-        """Node n crashes and restarts. Its commit index i was on the disk.
+        """Node n crashes and restarts with its commit index i, which was on the disk.
+
         A real node may find an earlier one there: it then knows less.
         """
         require(i == self.commit_index[n])
@@ -67,8 +69,9 @@ class AnyRaft(DeployedRaft):
 
     @action("{n} deletes its entries from {m.prev_log_index} on")
     def drop_conflict(self, n: Node, m: AppendEntries) -> None:
-        """Node n refuses an AppendEntries, and deletes its own entry before those of the request,
-        because the leader has another one there.
+        """Node n refuses an AppendEntries, and deletes its entry before those of the request.
+
+        The leader has another entry at that index.
         """
         require(m in self.append_requests)
         require(m.term == self.current_term[n])
@@ -81,6 +84,7 @@ class AnyRaft(DeployedRaft):
     @action("{n} sends a snapshot up to entry {last}")
     def share_snapshot(self, n: Node, last: Index) -> None:
         """Node n sends a snapshot although it does not lead.
+
         The leaders of its term and of all later terms have these entries, too.
         """
         require(self.role[n] != Role.LEADER)
@@ -94,8 +98,9 @@ class AnyRaft(DeployedRaft):
 
     @action("{n} stands for election in term {self.current_term[n]}, without its own vote")
     def stand_without_vote(self, n: Node) -> None:
-        """Node n starts an election, and does not count itself:
-        it is no longer a voter (dissertation, 4.2.2), or writes its vote later.
+        """Node n starts an election, and does not count itself.
+
+        It is no longer a voter (dissertation, 4.2.2), or it writes its vote later.
         """
         require(self.role[n] != Role.LEADER)
         self.observe_term(n, self.current_term[n] + 1)

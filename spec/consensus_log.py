@@ -23,8 +23,9 @@ from spec.language import (
 
 
 class Slot(Sort):
-    """A place in the log. Instances do not depend on each other's order,
-    so slots are interchangeable.
+    """A place in the log.
+
+    Slots are interchangeable, because the order of the instances does not matter.
     """
 
 

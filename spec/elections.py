@@ -88,8 +88,9 @@ class Elections(Protocol):
 
     @action("{n} votes for {c}")
     def vote(self, n: Node, c: Node) -> None:
-        """Node n votes for candidate c, whose log is at least as complete as its own
-        (sections 5.2 and 5.4.1).
+        """Node n votes for candidate c (sections 5.2 and 5.4.1).
+
+        The candidate's log must be at least as complete as the voter's.
         """
         require(self.role[c] == Role.CANDIDATE)
         require(self.voted_for[n] is None)
@@ -125,6 +126,7 @@ class Elections(Protocol):
     @action("from now on, {n} times out first")
     def wait_longer(self, n: Node) -> None:
         """Random timeouts let n time out long before the others.
+
         Its log is complete enough to win.
         """
         require(self.alone is None)
@@ -136,9 +138,7 @@ class Elections(Protocol):
         return self.stored[n] or not self.stored[m]
 
     def lost(self, n: Node) -> bool:
-        """Whether there is no leader in the newest term,
-        and node n cannot win an election in it any more.
-        """
+        """Whether the newest term has no leader, and node n can no longer win its election."""
         votes = Set(
             {
                 m
@@ -172,7 +172,8 @@ class Elections(Protocol):
 
     @eventually
     def an_entry_is_committed(self) -> bool:
-        """An entry is committed in the end.
-        This needs fairness of `wait_longer`: without it, elections may collide for ever.
+        """An entry is committed in the end, given fairness of `wait_longer`.
+
+        Without this fairness, elections may collide for ever.
         """
         return self.committed

@@ -96,8 +96,9 @@ class RaftWithMembers(Raft):
 
     @action("{n} {'begins a joint change' if joint else 'changes the voters'} to {voters}")
     def change_members(self, n: Node, v: Value, voters: Set[Node], joint: bool) -> None:
-        """Leader n appends a configuration as command v, and uses it at once
-        (dissertation, 4.1).
+        """Leader n appends a configuration as command v (dissertation, 4.1).
+
+        It uses the new configuration at once.
         """
         require(self.members)
         require(self.role[n] == Role.LEADER)

@@ -1,5 +1,6 @@
-"""Multi-Paxos: Single-Decree Paxos in every slot of a log, with ballots and promises that hold for
-all slots at once.
+"""Multi-Paxos runs Single-Decree Paxos in every slot of a log.
+
+Ballots and promises hold for all slots at once.
 
 Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each
 command is one step of phase 2a in a slot of its choice, in any order and as many side by side as it
@@ -232,8 +233,9 @@ class MultiPaxos(Protocol):
 
     @action("{a} votes for {m.value} in ballot {m.ballot} for slot {m.slot}")
     def phase_2b(self, a: Acceptor, m: Accept) -> None:
-        """Acceptor a votes for a proposal for one slot, which is a promise for all other slots,
-        too.
+        """Acceptor a votes for a proposal for one slot.
+
+        The vote is also a promise for all other slots.
         """
         require(m in self.accepts)
         require(self.at_most(self.max_bal[a], m.ballot), rule="keep the promise")
@@ -250,9 +252,7 @@ class MultiPaxos(Protocol):
         return promised is None or promised <= b
 
     def safe_by_reports(self, b: Ballot, s: Slot, v: Value, q: Quorum[Acceptor]) -> bool:
-        """Whether no member of q reports a vote in slot s to ballot b, or v is the value of the
-        highest vote reported.
-        """
+        """Whether v is the value of the highest vote, if any, that q reports to b for slot s."""
         return not any(self.reports(m, b, s, q) for m in self.promises) or any(
             self.reports(m, b, s, q)
             and m.highest_vote is not None
@@ -277,9 +277,7 @@ class MultiPaxos(Protocol):
 
     @lane
     def summary(self, a: Acceptor) -> str:
-        """p1 v2@0 - = promised ballot 1; in the first slot voted for v2 in ballot 0, in the second
-        for nothing.
-        """
+        """p1 v2@0 - = promised ballot 1; first slot: voted for v2 in ballot 0; second: no vote."""
         votes = [self.max_vote[a, s] for s in Slot]
         shown = " ".join("-" if v is None else f"{v.value}@{v.ballot}" for v in votes)
         promise = "" if self.max_bal[a] is None else f"p{self.max_bal[a]} "
@@ -322,9 +320,7 @@ class MultiPaxos(Protocol):
 
     @witness
     def a_vote_is_adopted(self) -> bool:
-        """A leader proposes a value that an acceptor voted for in an earlier ballot of the same
-        slot.
-        """
+        """A leader proposes a value that got a vote in an earlier ballot of the same slot."""
         return any(
             m.ballot < n.ballot and m.slot == n.slot and m.value == n.value
             for m in self.accepteds

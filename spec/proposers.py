@@ -75,9 +75,7 @@ class Proposers(Protocol):
 
     @action("{p} begins a ballot higher than all others")
     def begin(self, p: Proposer) -> None:
-        """Proposer p begins a new ballot, because its last one cannot succeed any more
-        (phase 1a).
-        """
+        """Proposer p begins a new ballot, because its last one cannot succeed (phase 1a)."""
         require(not self.chosen)
         require(self.leader is None or self.leader == p)
         require(is_quorum({a for a in Acceptor if self.answer[a, p] == Answer.REFUSED}, Acceptor))
@@ -118,8 +116,9 @@ class Proposers(Protocol):
 
     @action("only {p} goes on")
     def choose_leader(self, p: Proposer) -> None:
-        """The proposers agree that p goes on alone, for example because the others have waited for
-        a random time.
+        """The proposers agree that p goes on alone.
+
+        For example, the others have waited for a random time.
         """
         require(self.leader is None)
         self.leader = p
@@ -157,7 +156,8 @@ class Proposers(Protocol):
 
     @eventually
     def a_value_is_chosen(self) -> bool:
-        """A value is chosen in the end. This needs fairness of `choose_leader`:
-        without it, two proposers may stop each other for ever.
+        """A value is chosen in the end, given fairness of `choose_leader`.
+
+        Without this fairness, two proposers may stop each other for ever.
         """
         return self.chosen

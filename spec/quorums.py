@@ -48,8 +48,9 @@ def weighted(weights: Iterable[int]) -> QuorumSystem:
 
 
 def explicit(*quorums: Iterable[int]) -> QuorumSystem:
-    """The given sets of member numbers, counted from 1;
-    they need not intersect, so that one can see why they must.
+    """The quorums are the given sets of member numbers, counted from 1.
+
+    The sets are allowed to be disjoint, so that one can see why quorums must intersect.
     """
     given = tuple(frozenset(i - 1 for i in q) for q in quorums)
 

@@ -63,8 +63,9 @@ class RequestVote:
 
 @record
 class VoteReply:
-    """A node answers a candidate (RequestVote RPC, results);
-    it names the voter and the candidate.
+    """A node answers a candidate (RequestVote RPC, results).
+
+    The reply names both the voter and the candidate.
     """
 
     term: Term
@@ -87,8 +88,9 @@ class AppendEntries:
 
 @record
 class AppendReply:
-    """A follower answers the leader (AppendEntries RPC, results);
-    match_index says which request it answers, 0 on failure.
+    """A follower answers the leader (AppendEntries RPC, results).
+
+    match_index says which request it answers. It is 0 on failure.
     """
 
     term: Term
@@ -106,9 +108,7 @@ class Leadership:
 
 
 class Raft(Protocol):
-    """The nodes elect a leader for each term.
-    The leader replicates its log and commits what a majority holds.
-    """
+    """Each term's elected leader replicates its log, and commits what a majority holds."""
 
     default_scope = Scope(node=3, term=2, index=2, value=1)
     default_reductions = frozenset({"symmetry", "eager"})
@@ -195,8 +195,9 @@ class Raft(Protocol):
 
     @action("{n} stands for election in term {self.current_term[n]}")
     def timeout(self, n: Node) -> None:
-        """Node n has not heard from a leader for too long and starts an election
-        (section 5.2; Figure 2, Candidates).
+        """Node n times out and starts an election (section 5.2; Figure 2, Candidates).
+
+        It has not heard from a leader for too long.
         """
         # A leader has nobody to wait for;
         # a candidate whose election came to nothing starts another.
@@ -211,9 +212,7 @@ class Raft(Protocol):
 
     @action("{m.candidate} -> {n}  RequestVote, term {m.term}")
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
-        """Node n answers a candidate's request
-        (Figure 2, RequestVote RPC, receiver implementation).
-        """
+        """Node n answers a candidate (Figure 2, RequestVote RPC, receiver implementation)."""
         require(m in self.vote_requests)
         # A candidate does not ask itself.
         require(n != m.candidate)
@@ -245,8 +244,9 @@ class Raft(Protocol):
 
     @action("{n} WINS the election of term {self.current_term[n]}")
     def become_leader(self, n: Node) -> None:
-        """Candidate n wins the election
-        (section 5.2; Figure 2, Leaders and volatile state on leaders).
+        """Candidate n wins the election (section 5.2; Figure 2, Leaders).
+
+        It sets up what Figure 2 calls the volatile state on leaders.
         """
         require(self.role[n] == Role.CANDIDATE)
         # Two majorities share a node, and a node votes once in a term: so a term has one leader.
@@ -273,8 +273,9 @@ class Raft(Protocol):
         "self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}"
     )
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
-        """Leader n sends AppendEntries to a peer: its entries from next_index up to last, or none
-        (section 5.3; Figure 2, Leaders).
+        """Leader n sends AppendEntries to a peer (section 5.3; Figure 2, Leaders).
+
+        The request carries the entries from next_index up to last, or none.
         """
         require(self.role[n] == Role.LEADER)
         # Its own log is complete.
@@ -300,9 +301,7 @@ class Raft(Protocol):
         "{', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
     )
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """Node n answers an AppendEntries request
-        (Figure 2, AppendEntries RPC, receiver implementation).
-        """
+        """Node n answers a leader (Figure 2, AppendEntries RPC, receiver implementation)."""
         require(m in self.append_requests)
         # A leader does not send to itself.
         require(n != m.leader)
@@ -328,8 +327,9 @@ class Raft(Protocol):
         "{'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}"
     )
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
-        """Leader n learns which entries a follower holds, or tries an earlier entry next
-        (section 5.3; Figure 2, Leaders).
+        """Leader n learns which entries a follower holds (section 5.3; Figure 2, Leaders).
+
+        After a refusal, it tries an earlier entry next.
         """
         require(m in self.append_replies)
         # No node answers itself.
@@ -360,8 +360,9 @@ class Raft(Protocol):
         "(term {self.log[n][self.commit_index[n]].term})"
     )
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Leader n commits its next entry, because a majority holds entry i, at or after it
-        (sections 5.3 and 5.4.2; Figure 2, Leaders).
+        """Leader n commits its next entry (sections 5.3 and 5.4.2; Figure 2, Leaders).
+
+        It may do so because a majority holds entry i, which is this entry or a later one.
         """
         require(self.role[n] == Role.LEADER)
         # There is something to commit, up to an entry of the log.
@@ -387,8 +388,9 @@ class Raft(Protocol):
 
     @action("{n} restarts")
     def restart(self, n: Node) -> None:
-        """Node n crashes and restarts with what it had on stable storage:
-        current_term, voted_for and the log.
+        """Node n crashes and restarts with what it had on stable storage.
+
+        It keeps current_term, voted_for and the log.
         """
         # A follower that knows of nothing committed has nothing to lose.
         require(
@@ -407,9 +409,7 @@ class Raft(Protocol):
     # --- Parts of the steps
 
     def observe_term(self, n: Node, t: Term) -> None:
-        """A later term in any message makes a node its follower
-        (section 5.1; Figure 2, All Servers).
-        """
+        """A message of a later term makes n a follower (section 5.1; Figure 2, All Servers)."""
         if t > self.current_term[n]:
             self.current_term[n] = t
             self.voted_for[n] = None
@@ -424,9 +424,7 @@ class Raft(Protocol):
             self.match_index[n, p] = Index(0)
 
     def store(self, n: Node, m: AppendEntries) -> None:
-        """Store the entries of an AppendEntries request, and its commit index
-        (AppendEntries RPC, receiver rules 3 to 5).
-        """
+        """Store a request's entries and commit index (AppendEntries RPC, receiver rules 3 to 5)."""
         conflict = first(
             i
             for i in m.entries.indices()
@@ -447,8 +445,9 @@ class Raft(Protocol):
         self.commit_index[n] = max(self.commit_index[n], min(m.leader_commit, covered))
 
     def grants_vote(self, n: Node, m: RequestVote) -> bool:
-        """Whether node n, with its term up to date, votes for the candidate
-        (RequestVote RPC, receiver rules 1 and 2).
+        """Whether node n votes for the candidate (RequestVote RPC, receiver rules 1 and 2).
+
+        The node has already brought its term up to date.
         """
         # A request of an earlier term is for an election that is over.
         timely = m.term == self.current_term[n] or not in_force("ignore stale-term messages")
@@ -469,8 +468,9 @@ class Raft(Protocol):
         )
 
     def follows_on(self, n: Node, m: AppendEntries) -> bool:
-        """Whether node n holds the entry before those of the request
-        (AppendEntries RPC, receiver rule 2).
+        """Whether node n holds the entry before those of the request.
+
+        This is the consistency check (AppendEntries RPC, receiver rule 2).
         """
         # A log has no gaps, whatever the rules.
         gapless = m.prev_log_index <= self.log[n].last
@@ -493,7 +493,8 @@ class Raft(Protocol):
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed;
+        """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed.
+
         F = follower, C = candidate.
         """
         terms = [str(entry.term) for entry in self.log[n].entries[-6:]]
@@ -510,9 +511,7 @@ class Raft(Protocol):
 
     @action_property
     def leader_append_only(self, after: Raft) -> bool:
-        """A leader never overwrites or deletes entries in its log; it only appends
-        (section 5.3).
-        """
+        """A leader never overwrites or deletes its entries; it only appends (section 5.3)."""
         return all(
             i <= after.log[n].last and after.log[n][i] == self.log[n][i]
             for n in Node
@@ -522,9 +521,7 @@ class Raft(Protocol):
 
     @invariant
     def log_matching(self) -> bool:
-        """If two logs have an entry with the same index and term, they are identical up to that
-        index (section 5.3).
-        """
+        """Logs with an entry of the same index and term are identical up to it (section 5.3)."""
         return all(
             self.log[n][j] == self.log[p][j]
             for n in Node
@@ -538,9 +535,7 @@ class Raft(Protocol):
 
     @invariant
     def leader_completeness(self) -> bool:
-        """An entry committed in a term is in the log of every leader of a later term
-        (section 5.4).
-        """
+        """An entry committed in a term is in the log of every later leader (section 5.4)."""
         return all(
             i <= self.log[n].last and self.log[n][i] == self.committed[i]
             for n in Node
@@ -551,8 +546,9 @@ class Raft(Protocol):
 
     @invariant
     def state_machine_safety(self) -> bool:
-        """Up to its commit index, a node's log equals the committed log,
-        so no two nodes apply different entries (section 5.4.3).
+        """Up to its commit index, a node's log equals the committed log (section 5.4.3).
+
+        So no two nodes apply different entries.
         """
         return all(
             i <= self.committed.last and self.log[n][i] == self.committed[i]
@@ -606,8 +602,9 @@ class Raft(Protocol):
 
     @invariant
     def state_matches_role(self) -> bool:
-        """Only candidates count votes.
-        Only leaders keep next_index and match_index, and next_index is greater than match_index.
+        """Only candidates count votes, and only leaders keep match_index and a greater next_index.
+
+        All other nodes have 0 for both indices.
         """
         return all(
             (self.votes_granted[n] == Set() or self.role[n] == Role.CANDIDATE)
@@ -694,8 +691,9 @@ class Raft(Protocol):
 
     @constraint
     def no_restarts(self) -> bool:
-        """No candidate or leader crashes
-        (a follower that voted for itself has been one in this term).
+        """No candidate or leader crashes.
+
+        A follower that voted for itself has been a candidate or a leader in this term.
         """
         return all(self.role[n] != Role.FOLLOWER or self.voted_for[n] != n for n in Node)
 
@@ -708,9 +706,7 @@ class Raft(Protocol):
 
     @constraint
     def no_heartbeats_of_new_leaders(self) -> bool:
-        """A leader sends AppendEntries only if it includes,
-        or follows, an entry of an earlier term.
-        """
+        """Every AppendEntries includes an entry, or follows one."""
         return all(m.prev_log_index > 0 or m.entries.last > 0 for m in self.append_requests)
 
     # --- Quorums

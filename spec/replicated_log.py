@@ -33,8 +33,9 @@ class Term(Ordered, zero=True):
 
 
 class Index(Position):
-    """A position in a log: 0 before the first entry, 1 to the greatest length,
-    and one beyond it.
+    """A position in a log.
+
+    Positions run from 0, before the first entry, to one beyond the greatest length.
     """
 
 

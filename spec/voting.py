@@ -96,8 +96,9 @@ class Voting(Protocol):
         return any(w.acceptor == a and w.ballot == b for w in self.votes)
 
     def shows_safe(self, q: Quorum[Acceptor], b: Ballot, v: Value) -> bool:
-        """`ShowsSafeAt`: q has promised b,
-        and v is the value of the highest ballot below b in which a member voted, if any.
+        """Whether q has promised b, and v is the value of its highest vote below b, if any.
+
+        This is `ShowsSafeAt`. A vote of any member counts as a vote of q.
         """
         promised = all(not self.below(self.max_bal[a], b) for a in q)
         return promised and (

@@ -86,7 +86,7 @@ def diagram(protocol: Protocol, trace: Trace) -> Diagram:
 def legend(protocol: Protocol) -> str:
     """How to read the state of a lane. It is empty if it needs no explanation."""
     text = getattr(type(protocol), protocol.ir.lane[0]).__doc__ or "" if protocol.ir.lane else ""
-    return " ".join(text.split()).removesuffix(".")
+    return " ".join(text.strip().replace(".\n\n", "; ").split()).removesuffix(".")
 
 
 class Lanes:

@@ -67,9 +67,7 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("counts")
     def counts_are_near(self) -> bool:
-        """The configuration of a count is near every place from the old commit point to the counted
-        entry.
-        """
+        """A count's configuration is near every place from the old commit point to its entry."""
         return all(
             self.near(self.leader_log[x.term], b, self.counted_in(x))
             for x in self.counts
@@ -79,9 +77,7 @@ class DeployedCommits(DeployedConfigurations):
 
     @lemma("counts")
     def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged a counted entry.
-        If the leader is a part of it, it cannot lose the entry.
-        """
+        """A quorum has acknowledged a counted entry, and a leader in that quorum cannot lose it."""
         return all(
             self.decides(
                 Set(
@@ -373,6 +369,7 @@ class DeployedCommits(DeployedConfigurations):
     @lemma("commitment")
     def counted_entries_are_intact(self) -> bool:
         """An entry that a leader may count has no spoiler.
+
         The `<=` makes the prover give the spoiler a name.
         """
         return all(

@@ -141,7 +141,8 @@ class DeployedHistory(RaftProof, DeployedRaft):
 
     def pass_on(self, n: Node, last: Index) -> None:
         """Begin the log of a term without a leader.
-        Whoever wins it will have these committed entries.
+
+        Whoever wins the term will have these committed entries.
         """
         if not self.started(self.current_term[n]):
             self.leader_log[self.current_term[n]] = self.leader_log[self.current_term[n]].extend(
@@ -186,8 +187,9 @@ class DeployedHistory(RaftProof, DeployedRaft):
         return self.configuration_from(self.term_in(log, i), i)
 
     def point_is_older(self, t: Term) -> bool:
-        """Always true. In a goal, it makes the prover give a name to the term of the entry at a
-        commit point.
+        """Always true.
+
+        In a goal, it makes the prover give a name to the term of the entry at a commit point.
         """
         return (
             self.commit_point[t].index == 0 or self.committed[self.commit_point[t].index].term <= t

@@ -81,9 +81,7 @@ class DeployedLogs(DeployedHistory):
 
     @lemma("commitment")
     def append_entries_keep_committed(self) -> bool:
-        """No AppendEntries that a node accepts conflicts with its log up to its commit index or its
-        snapshot.
-        """
+        """Up to its commit index or snapshot, a node accepts no conflicting AppendEntries."""
         return all(
             m.entries[i].term == self.log[n][i].term
             for m in self.append_requests
@@ -112,9 +110,7 @@ class DeployedLogs(DeployedHistory):
 
     @lemma("log shape")
     def no_leader_no_log(self) -> bool:
-        """The log of a term without a leader has only entries that were committed before
-        this term.
-        """
+        """The log of a term without a leader has only entries committed before this term."""
         return all(
             i <= self.commit_point[t].index
             and i <= self.committed.last
@@ -148,9 +144,7 @@ class DeployedLogs(DeployedHistory):
 
     @lemma("intact entries")
     def choosable_stays_in_logs(self) -> bool:
-        """A node keeps an entry that it has acknowledged while the entry is intact up to the node's
-        term.
-        """
+        """A node keeps an entry that it acknowledged while this is intact up to the node's term."""
         return all(
             self.has(self.log[n], i, t)
             for t in Term

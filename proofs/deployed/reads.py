@@ -64,9 +64,7 @@ class DeployedReads(DeployedCommits):
 
     @lemma("reads")
     def behind_leaders_are_spoiled(self) -> bool:
-        """If a leader's read may be stale, a later leader lacks the entries that it
-        appends next.
-        """
+        """If a leader's read may be stale, a later leader lacks the entries it appends next."""
         return all(
             self.spoiler[t, j] != 0 and t < self.commit_terms[self.committed.last]
             for n in Node

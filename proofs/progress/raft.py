@@ -187,8 +187,7 @@ class RaftProgress(Given):
         uses=ABOUT_VOTES,
     )
     def once_faults_end(self, old: Term, index: Index, live: Quorum[Node]) -> tuple[bool, bool]:
-        """With PreVote and the entry that opens a term: from any state, a live quorum gets a
-        leader, and this leader commits every entry of its log.
+        """With PreVote and opening entries, a live quorum gets a leader that commits its whole log.
 
         The theorem holds for each index, and from each state. So it also covers a command that the
         leader takes later.

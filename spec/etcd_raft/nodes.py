@@ -138,8 +138,9 @@ class EtcdNodes(Protocol):
     """What each leader has committed."""
 
     def init(self, voters: Set[Node], learners: Set[Node], founded: bool) -> None:
-        """Disks are empty but for the configuration,
-        which the founders know or will be founded with (section 4.4); others know of none.
+        """The disks hold nothing but the first configuration (section 4.4).
+
+        The founders know it already, or will be founded with it. Other nodes know of none.
         """
         require(voters != Set())
         require(voters & learners == Set())
@@ -199,8 +200,9 @@ class EtcdNodes(Protocol):
 
     @action
     def stand(self, n: Node) -> None:
-        """Node n asks whether it would win an election, and changes neither its term nor its vote
-        (PreVote).
+        """Node n asks whether it would win an election (PreVote).
+
+        It changes neither its term nor its vote.
         """
         require(self.idle(n))
         require(self.role[n] != Role.LEADER)
@@ -235,8 +237,9 @@ class EtcdNodes(Protocol):
 
     @action
     def ask(self, n: Node, p: Node) -> None:
-        """Candidate n asks voter p for its vote;
-        it votes for itself once that is on its own disk.
+        """Candidate n asks voter p for its vote.
+
+        Its vote for itself counts once that vote is on its disk.
         """
         require(p in self.asking[n])
         self.asking[n] -= {p}
@@ -278,9 +281,7 @@ class EtcdNodes(Protocol):
 
     @action
     def become_leader(self, n: Node) -> None:
-        """Candidate n wins the election, with a majority of each set of voters
-        (sections 3.4 and 4.3).
-        """
+        """Candidate n wins with a majority of each set of voters (sections 3.4 and 4.3)."""
         require(self.role[n] == Role.CANDIDATE)
         require(self.won(n), rule="leader needs a majority of votes")
         require(self.handling[n] is not None)
@@ -308,8 +309,9 @@ class EtcdNodes(Protocol):
 
     @action
     def abdicate(self, n: Node) -> None:
-        """Leader n steps down in its own term:
-        it cannot reach a majority (CheckQuorum), or is no longer a voter (section 4.2.2).
+        """Leader n steps down in its own term.
+
+        It cannot reach a majority (CheckQuorum), or it is no longer a voter (section 4.2.2).
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -327,9 +329,7 @@ class EtcdNodes(Protocol):
 
     @action
     def adopt_term(self, n: Node) -> None:
-        """Node n receives a message of a later term, and becomes a follower in that term
-        (section 3.3).
-        """
+        """A message of a later term makes node n a follower in that term (section 3.3)."""
         m = self.handling[n]
         require(m is not None)
         require(m.term > self.term[n])
@@ -344,8 +344,9 @@ class EtcdNodes(Protocol):
 
     @action
     def hear_of_term(self, n: Node, x: Reached) -> None:
-        """Node n learns of a later term from a message that this spec leaves out
-        (pre-votes, leadership transfer, reads).
+        """Node n learns of a later term from a message that this spec leaves out.
+
+        Pre-votes, leadership transfers and reads send such messages.
         """
         require(x in self.reached)
         require(x.node != n)
@@ -371,8 +372,9 @@ class EtcdNodes(Protocol):
 
     @action
     def ready(self, n: Node) -> None:
-        """Node n hands over its writes and messages (Ready);
-        a vote or an acknowledgement waits until its write is done.
+        """Node n hands over its writes and messages (Ready).
+
+        A vote or an acknowledgement waits until its write is done.
         """
         require(self.idle(n))
         disk = Disk(
@@ -420,8 +422,9 @@ class EtcdNodes(Protocol):
 
     @action
     def vouch_for_commit(self, n: Node, i: Index) -> None:
-        """The application of node n stores on disk that entries up to i are applied,
-        and so that they are committed.
+        """The application of node n stores on disk that entries up to i are applied.
+
+        This also records that they are committed.
         """
         require(i > 0)
         require(i <= self.handed_out[n])
@@ -431,8 +434,9 @@ class EtcdNodes(Protocol):
 
     @action("{n} restarts")
     def restart(self, n: Node, k: KnownCommit, compacted: Index, c: ConfigAt) -> None:
-        """Node n crashes and restarts with what is on its disk, and a commit index;
-        c is the application's configuration.
+        """Node n crashes and restarts with what is on its disk, and a commit index.
+
+        The application supplies the configuration c.
         """
         require(k in self.known_commits)
         require(c in self.configs)
@@ -451,8 +455,9 @@ class EtcdNodes(Protocol):
     def restart_torn(
         self, n: Node, w: Write, last: Index, k: KnownCommit, compacted: Index, c: ConfigAt
     ) -> None:
-        """Node n crashes during a write:
-        some or all of the new entries are on its disk, but nothing else.
+        """Node n crashes during a write.
+
+        Some or all of the new entries reach its disk, but nothing else of the write does.
         """
         require(w in self.writes)
         require(k in self.known_commits)
@@ -501,8 +506,9 @@ class EtcdNodes(Protocol):
     def come_back(
         self, n: Node, disk: Disk, commit: Index, last: Index, compacted: Index, c: ConfigAt
     ) -> None:
-        """Begin again from what a disk holds, of the log the entries up to last;
-        what had not left is lost.
+        """Begin again from what a disk holds, with its log up to last.
+
+        Whatever had not left the node is lost.
         """
         # The application had applied what it dropped.
         require(disk.compacted <= compacted)
@@ -543,8 +549,9 @@ class EtcdNodes(Protocol):
         self.network -= Set({m for m in self.network if m.source == n and m.target == n})
 
     def step_down(self, n: Node) -> None:
-        """Be a follower that knows of no leader,
-        and forget what only candidates and leaders need.
+        """Become a follower that knows of no leader.
+
+        The node forgets what only candidates and leaders need.
         """
         self.role[n] = Role.FOLLOWER
         self.lead[n] = None
@@ -573,8 +580,9 @@ class EtcdNodes(Protocol):
         )
 
     def waits(self, m: Message, slot: Slot) -> bool:
-        """Whether a message waits for a write:
-        one that promises what its sender must remember, a vote, or that it holds entries.
+        """Whether a message waits for a write.
+
+        A vote and an acknowledgement wait, because their sender must remember what they promise.
         """
         return (
             slot > 0
@@ -605,8 +613,9 @@ class EtcdNodes(Protocol):
         )
 
     def first_config(self, n: Node) -> Config:
-        """The configuration that node n begins with:
-        a founder knows it already, or is founded with it, and others know of none.
+        """The configuration that node n begins with.
+
+        A founder knows it already, or is founded with it. Other nodes know of none.
         """
         return (
             self.founders if self.founding.last == 0 and self.names(self.founders, n) else nobody()
@@ -631,8 +640,9 @@ class EtcdNodes(Protocol):
         )
 
     def suffice(self, n: Node, members: Set[Node]) -> bool:
-        """Whether members decide in the eyes of node n:
-        majorities of both voters' sets of a joint configuration (section 4.3).
+        """Whether members include a majority of each set of voters of node n (section 4.3).
+
+        A joint configuration has two such sets.
         """
         config = self.config[n]
         both = (
@@ -643,8 +653,10 @@ class EtcdNodes(Protocol):
         return is_majority(members, config.incoming) and both
 
     def grants_vote(self, n: Node, m: Message) -> bool:
-        """Whether node n votes for the candidate: its vote is free, it knows no leader,
-        and the candidate's log is as up to date (section 3.6.1).
+        """Whether node n votes for the candidate (section 3.6.1).
+
+        Its vote must be free, and it must know no leader. The candidate's log must be at least as
+        up to date as its own.
         """
         # A second vote in a term could elect a second leader.
         free = (

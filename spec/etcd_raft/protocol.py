@@ -1,5 +1,6 @@
-"""The properties of etcd's Raft:
-what must hold, what must be possible, and what bounds a search.
+"""The properties of etcd's Raft.
+
+They say what must hold, what must be possible, and what bounds a search.
 """
 
 from __future__ import annotations
@@ -10,9 +11,7 @@ from spec.language import Scope, Set, action_property, constraint, invariant, la
 
 
 class EtcdRaft(EtcdReplication):
-    """Raft as etcd's library implements it,
-    with membership changes, snapshots and writes to disk.
-    """
+    """Raft as in etcd's library, with membership changes, snapshots and writes to disk."""
 
     # One node by itself: with several, a search ends only within bounds.
     default_scope = Scope(node=1, term=2, index=2, slot=1)
@@ -26,9 +25,7 @@ class EtcdRaft(EtcdReplication):
 
     @invariant
     def log_matching(self) -> bool:
-        """If two logs have an entry with the same index and term, they are identical up to that
-        index.
-        """
+        """Logs with an entry of the same index and term are identical up to it."""
         return all(
             self.log[n][j] == self.log[p][j]
             for n in Node
@@ -258,16 +255,15 @@ class EtcdRaft(EtcdReplication):
         )
 
     def is_busy(self, n: Node) -> bool:
-        """Whether node n is in the middle of something,
-        or has made messages that it has not sent.
-        """
+        """Whether node n is in the middle of something, or has unsent messages."""
         return not self.idle(n) or any(m.source == n for m in self.queued)
 
     # --- In a counterexample
 
     @lane
     def summary(self, n: Node) -> str:
-        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed;
+        """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed.
+
         F = follower, P = pre-candidate, C = candidate.
         """
         return f"{self.role[n].name[0]}{self.term[n]} {self.log[n].last} c{self.commit[n]}"

@@ -13,14 +13,16 @@ class Node(Sort):
 
 
 class Slot(Ordered, zero=True):
-    """A place in a node's queue of writes:
-    0 is what its disk holds, 1 the write that comes next.
+    """A place in a node's queue of writes.
+
+    Slot 0 is what the disk holds, and slot 1 is the next write.
     """
 
 
 class Role(Enum):
-    """What a node is in its term; a pre-candidate asks whether it would win before it begins a term
-    (section 9.6).
+    """What a node is in its term.
+
+    A pre-candidate asks whether it would win before it begins a term (section 9.6).
     """
 
     FOLLOWER = 0
@@ -42,8 +44,9 @@ class Kind(Enum):
 
 
 class Progress(Enum):
-    """How a leader sends entries to a member:
-    one AppendEntries at a time, many, or none because it needs a snapshot.
+    """How a leader sends entries to a member.
+
+    It sends one AppendEntries at a time, or many, or none while the member needs a snapshot.
     """
 
     PROBE = 0
@@ -53,8 +56,9 @@ class Progress(Enum):
 
 @record
 class Config:
-    """Who is a member (section 4.1):
-    voters, of a joint configuration also those before it (section 4.3), and learners.
+    """The members of a cluster: voters and learners (section 4.1).
+
+    A joint configuration also has the former voters (section 4.3).
     """
 
     incoming: Set[Node]
@@ -65,8 +69,9 @@ class Config:
 
 @record
 class Change:
-    """A change of the members: who is to be a voter, a learner, none of them;
-    by way of a joint configuration, or out of one.
+    """A change of members names new voters, new learners, and the nodes to remove.
+
+    It may enter a joint configuration, or leave one.
     """
 
     voters: Set[Node]
@@ -86,8 +91,9 @@ class Entry:
 
 @record
 class Message:
-    """A message, with the fields of the library's;
-    entries keep their positions, and a snapshot is all the entries that it stands for.
+    """A message, with the same fields as in the library.
+
+    Entries keep their positions. A snapshot consists of all the entries that it stands for.
     """
 
     kind: Kind
@@ -112,8 +118,9 @@ class Held:
 
 @record
 class Disk:
-    """What a node must not forget in a crash, for its answers promise it,
-    and where its log begins.
+    """What a node must not forget in a crash, and where its log begins.
+
+    The node's answers have promised this state to others.
     """
 
     term: Term
@@ -133,8 +140,9 @@ class Write:
 
 @record
 class KnownCommit:
-    """A commit index that a node has handed over with the write in that place of its queue,
-    or after it; it is not waited for.
+    """A commit index that a node has handed over with the write in this slot, or after it.
+
+    Nothing waits for it to reach the disk.
     """
 
     node: Node

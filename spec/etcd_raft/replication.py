@@ -33,8 +33,9 @@ class EtcdReplication(EtcdNodes):
 
     @action("{m.source} -> {n}  {m.kind}, term {m.term}")
     def receive(self, n: Node, m: Message) -> None:
-        """Node n receives a message;
-        what it must then do before anything else is noted in `handling` and `recount`.
+        """Node n receives a message.
+
+        `handling` and `recount` note what it must then do before anything else.
         """
         require(m in self.network)
         require(m.target == n)
@@ -53,8 +54,10 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def drop(self, n: Node) -> None:
-        """Node n ignores a message: a request of an earlier term,
-        or a candidate while it hears from its leader (section 4.2.3).
+        """Node n ignores a message.
+
+        It may ignore a request of an earlier term. It may also ignore a candidate while it hears
+        from its leader (section 4.2.3).
         """
         m = self.handling[n]
         require(m is not None)
@@ -68,9 +71,7 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def propose(self, n: Node) -> None:
-        """Leader n appends a command, or the empty entry that starts its term
-        (sections 3.5 and 6.4).
-        """
+        """Leader n appends a command, or its term's empty first entry (sections 3.5 and 6.4)."""
         require(self.opening[n] or self.idle(n))
         require(self.role[n] == Role.LEADER)
         require(self.opening[n] or self.is_member(n, n))
@@ -88,8 +89,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def send_append(self, n: Node, p: Node, last: Index) -> None:
-        """Leader n sends AppendEntries to member p:
-        its entries from next_index up to last, or none.
+        """Leader n sends AppendEntries to member p.
+
+        The request carries the entries from next_index up to last, or none.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -140,8 +142,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def answer_append(self, n: Node) -> None:
-        """Follower n stores the leader's entries,
-        or answers where its log may agree with the leader's (section 3.5).
+        """Follower n stores the leader's entries, or refuses them (section 3.5).
+
+        A refusal says where the two logs may agree.
         """
         m = self.handling[n]
         require(m is not None)
@@ -183,8 +186,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def answer_stale(self, n: Node) -> None:
-        """Node n answers a request of an earlier term, so that its sender learns of the later term
-        (CheckQuorum, PreVote).
+        """Node n answers a request of an earlier term (CheckQuorum, PreVote).
+
+        The answer tells the sender of the later term.
         """
         m = self.handling[n]
         require(m is not None)
@@ -215,8 +219,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Leader n commits entries that a majority of each set of voters has on disk
-        (sections 3.6.2 and 4.3).
+        """Leader n commits entries that a quorum has on disk (sections 3.6.2 and 4.3).
+
+        A quorum includes a majority of each set of voters.
         """
         require(self.role[n] == Role.LEADER)
         require(self.recount[n])
@@ -252,8 +257,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def report_unreachable(self, n: Node, p: Node) -> None:
-        """Leader n learns that a message to member p was lost,
-        and sends again from the last entry that p acknowledged.
+        """Leader n learns that a message to member p was lost.
+
+        It sends again from the last entry that p acknowledged.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -298,8 +304,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def refuse_change(self, n: Node) -> None:
-        """Leader n drops a change because too many entries are uncommitted,
-        but then waits as if it had appended it.
+        """Leader n drops a change because too many entries are uncommitted.
+
+        It then waits as if it had appended the change.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -309,8 +316,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def apply_change(self, n: Node) -> None:
-        """Node n applies the next membership change in its log;
-        a leader then checks again what is committed.
+        """Node n applies the next membership change in its log.
+
+        A leader then checks again what is committed.
         """
         require(self.idle(n))
         i = self.next_change(n)
@@ -350,8 +358,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def ignore_change(self, n: Node) -> None:
-        """The application of node n rejects a committed change by not applying it,
-        as every other node then does.
+        """The application of node n rejects a committed change by not applying it.
+
+        Every other node then does the same.
         """
         require(self.idle(n))
         i = self.next_change(n)
@@ -364,8 +373,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def skip_founding_change(self, n: Node) -> None:
-        """The application of node n skips a founding entry,
-        because the node started with all of them.
+        """The application of node n skips a founding entry.
+
+        The node started with all founding entries in force.
         """
         i = self.next_change(n)
         require(i is not None)
@@ -414,9 +424,7 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def send_later_snapshot(self, n: Node, m: Message, last: Index) -> None:
-        """The application of node n replaces the library's snapshot by a later one of its own,
-        and sends that.
-        """
+        """The application of node n sends its own, later snapshot in place of the library's."""
         require(m in self.network)
         require(m.source == n)
         require(m.kind == Kind.SNAPSHOT)
@@ -440,8 +448,10 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def report_snapshot(self, n: Node, p: Node, arrived: bool) -> None:
-        """Leader n learns whether a snapshot reached member p,
-        and sends next from after it or from p's last acknowledged entry.
+        """Leader n learns whether a snapshot reached member p.
+
+        If so, it goes on after the snapshot. Otherwise it goes on after p's last acknowledged
+        entry.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -471,8 +481,9 @@ class EtcdReplication(EtcdNodes):
 
     @action
     def answer_snapshot(self, n: Node) -> None:
-        """Follower n answers a snapshot:
-        it has restored it, already had its last entry, or did not need it.
+        """Follower n answers a snapshot.
+
+        It has restored the snapshot, already had its last entry, or did not need it.
         """
         m = self.handling[n]
         require(m is not None)
@@ -525,9 +536,7 @@ class EtcdReplication(EtcdNodes):
                 self.note_match(n, m.source, m)
 
     def note_match(self, n: Node, p: Node, m: Message) -> None:
-        """Member p holds the leader's log up to a position,
-        as far as is known for the first time.
-        """
+        """Note how far member p holds the leader's log, if the leader did not know it yet."""
         moved = m.index > self.match_index[n, p]
         probed = self.progress[n, p] == Progress.PROBE and m.index == self.match_index[n, p]
         if moved:
@@ -545,8 +554,9 @@ class EtcdReplication(EtcdNodes):
                 self.pending_snapshot[n, p] = Index(0)
 
     def back_off(self, n: Node, p: Node, m: Message) -> None:
-        """Member p refused an AppendEntries:
-        go back to where its log may agree, never below what it is known to hold (section 3.5).
+        """Go back to where the log of member p may agree, after a refusal (section 3.5).
+
+        The leader never goes below what p is known to hold.
         """
         if self.progress[n, p] == Progress.REPLICATE:
             if m.index > self.match_index[n, p]:
@@ -557,9 +567,7 @@ class EtcdReplication(EtcdNodes):
             self.next_index[n, p] = max(min(m.index, at + 1), self.match_index[n, p] + 1)
 
     def store(self, n: Node, m: Message) -> None:
-        """Take over the entries of an AppendEntries and what it says to be committed
-        (section 3.5).
-        """
+        """Store the entries of an AppendEntries, and its commit index (section 3.5)."""
         new = first(
             i
             for i in m.entries.indices()
@@ -577,8 +585,9 @@ class EtcdReplication(EtcdNodes):
         self.commit[n] = max(self.commit[n], min(m.commit, covered))
 
     def install(self, n: Node, i: Index, after: Config) -> None:
-        """Put a configuration in force at node n;
-        a leader forgets removed members and begins to probe new ones.
+        """Put a configuration in force at node n.
+
+        A leader forgets removed members, and begins to probe new ones.
         """
         # All nodes apply the same; founding entries are applied a second time, on top of the
         # founders.
@@ -653,8 +662,10 @@ class EtcdReplication(EtcdNodes):
         )
 
     def changed(self, config: Config, change: Change) -> Config:
-        """The configuration after a change;
-        who becomes a learner but still counts as a voter has to wait for the end of the joint one.
+        """The configuration after a change.
+
+        A node that still counts as a voter becomes a learner only when the joint configuration
+        ends.
         """
         outgoing = config.incoming if change.joint else Set()
         incoming = (config.incoming | change.voters) - change.removed - change.learners
@@ -665,8 +676,9 @@ class EtcdReplication(EtcdNodes):
         return Config(incoming, outgoing, learners, demoted)
 
     def guess(self, n: Node, at: Index, t: Term) -> Index:
-        """The highest position up to a given one whose term is at most t, or not known to node n:
-        where logs may agree.
+        """The highest position up to `at` where the logs may agree.
+
+        Its term is at most t, or node n does not know its term.
         """
         later = first(i for i in self.log[n].indices() if self.log[n][i].term > t)
         # Terms never decrease along a log.

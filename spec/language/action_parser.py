@@ -117,8 +117,9 @@ def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> No
 
 
 def _caption(method: Definition) -> str:
-    """An action's caption, or that of the action that it extends, if this has the
-    same parameters.
+    """An action's caption.
+
+    An action without one inherits it from the action that it extends, if their parameters match.
     """
     own = read_caption(method.source, method.tree) if method.kind == "action" else ""
     if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):

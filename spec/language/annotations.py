@@ -62,8 +62,9 @@ def declares_switch(source: Source, node: ast.expr) -> bool:
 
 
 def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str, ...]]:
-    """A variable's kind (persistent, volatile, history), its type, and the faults of
-    its channels.
+    """A variable's kind, its type, and the faults of its channels.
+
+    The kind is persistent, volatile or history.
     """
     kind, faults = "persistent", set()
     if isinstance(node, ast.Subscript) and (head := _resolve(source, node.value)) in _KINDS:
@@ -117,8 +118,9 @@ def read_type(source: Source, node: ast.expr) -> Type:
 
 
 def read_value_type(source: Source, node: ast.expr) -> Type:
-    """The type of a helper's parameter or result: a variable's type, or `int` for a
-    plain number.
+    """The type of a helper's parameter or result.
+
+    It is any type that a variable may have, or `int` for a plain number.
     """
     return (
         INT

@@ -1,5 +1,6 @@
-"""Parses unary and binary operators, and plain numbers: `self.term[n] + 2`, `a | b`, `len(votes)`,
-`sum(...)`.
+"""Parses unary and binary operators, and plain numbers.
+
+Examples are `self.term[n] + 2`, `a | b`, `len(votes)` and `sum(...)`.
 
 An element plus a number is an element, which may lie beyond the scope (`edge/`). A number plus an
 element is a number.

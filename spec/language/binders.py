@@ -52,9 +52,7 @@ class Binders(Comparisons):
     # --- binders
 
     def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
-        """Bind the variables of `for ... in ... if ...` in the innermost part of
-        the environment.
-        """
+        """Bind the variables of `for ... in ... if ...` in the environment's innermost part."""
         found: list[ir.Binder] = []
         for generator in generators:
             *outer, last = self._targets(generator)

@@ -21,8 +21,9 @@ _INSTEAD = 'write the text of an f-string: @action("{n} times out")'
 
 
 def read_caption(source: Source, tree: ast.FunctionDef) -> str:
-    """The caption in an action's decorator, empty if it has none; SpecError where it is not the
-    text of an f-string over what the action knows.
+    """The caption in an action's decorator, empty if it has none.
+
+    Raises SpecError unless it is the text of an f-string over names that the action knows.
     """
     match tree.decorator_list:
         case [ast.Call(args=[ast.Constant(value=str() as text)], keywords=[]) as decorator]:

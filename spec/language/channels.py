@@ -1,5 +1,4 @@
-"""The faults of channels: `Lossy`, `Duplicating` and `Reordering` each add an action to the
-protocol.
+"""The faults of channels: `Lossy`, `Duplicating` and `Reordering` each add an action.
 
 These actions are written in the spec language. CPython runs them and the parser reads them like all
 others, so no engine knows of channels.

@@ -1,5 +1,6 @@
-"""Checks of a whole protocol beyond types: variables have initial values, and history variables
-influence nothing.
+"""Checks a whole protocol beyond its types.
+
+Variables must have initial values, and history variables must influence nothing.
 """
 
 from __future__ import annotations
@@ -57,8 +58,9 @@ def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
 
 
 def _named(found: str) -> str:
-    """The name that reads history; for a statement that reads none itself, the `if` around
-    it does.
+    """The words that say which name reads history.
+
+    If the statement reads none itself, they point to the `if` around it.
     """
     return f" (`{found}`)" if found else ", through the `if` around it"
 
@@ -115,8 +117,7 @@ def _check_history(
 
 
 def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:
-    """A variable that makes the result of a loop depend on the order of its iterations; None if
-    there is none.
+    """A variable that makes a loop's result depend on the order of its iterations, or None.
 
     A variable is harmless if the loop only reads it, only adds members, or only removes members. It
     is also harmless if every access has the loop's element at the same position of the key.

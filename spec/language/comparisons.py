@@ -83,8 +83,9 @@ class Comparisons(Names):
         return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
-        """Both sides of a comparison; here, and only here, a number may stand for an element of an
-        ordered sort.
+        """Both sides of a comparison.
+
+        Only here may a number stand for an element of an ordered sort.
         """
         if self.written_number(left) is not None and self.written_number(right) is None:
             b, a = self._compared(right, left)
@@ -225,8 +226,9 @@ class Comparisons(Names):
 
     @staticmethod
     def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
-        """Membership in values which Python evaluates all before it compares the first: a set, not
-        comparisons in turn.
+        """Membership in some values, as a set and not as one comparison after another.
+
+        Python evaluates all the values before it compares the first.
         """
         type_ = next((a.type for a, _ in pairs if isinstance(a.type, OptionType)), pairs[0][0].type)
         element, *choices = (

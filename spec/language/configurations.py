@@ -19,9 +19,7 @@ _declared: WeakSet[type] = WeakSet()
 
 @dataclass_transform(frozen_default=True)
 def configuration(cls: type[T]) -> type[T]:
-    """Class decorator: a record whose fields are sets of one sort, such as voters and
-    old voters.
-    """
+    """Declare a record whose fields are sets of one sort, such as voters and old voters."""
     made = record(cls)
     _declared.add(made)
     return made

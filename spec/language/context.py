@@ -17,8 +17,9 @@ QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
 
 
 class Scope:
-    """The sizes of a protocol's sorts and the values of its constants, e.g.
-    `Scope(node=3, term=2, index=1, value=1)`.
+    """The sizes of a protocol's sorts, and the values of its constants.
+
+    An example is `Scope(node=3, term=2, index=1, value=1)`.
 
     Raises ScopeError for anything but whole numbers.
     """
@@ -47,8 +48,9 @@ class Scope:
 
 @dataclass
 class Context:
-    """The scope's sizes by sort class, the rules removed, the quorum systems by sort class, and the
-    constants by name.
+    """The sizes, removed rules, quorum systems and constants with which a spec runs.
+
+    Sizes and quorum systems are keyed by the class of the sort, and constants by name.
     """
 
     sizes: Mapping[type, int]

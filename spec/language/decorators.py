@@ -32,8 +32,9 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
 
 
 def lane(method: F) -> F:
-    """A plain Python method that sums up what one node holds in a few characters: a cell of a
-    counterexample, whose lanes are the nodes.
+    """Mark a plain Python method that sums up one node's state in a few characters.
+
+    A counterexample has a lane for each node, and shows this text in its cells.
     """
     return Mark("lane")(method)
 
@@ -49,8 +50,9 @@ def action_property(method: F) -> F:
 
 
 def witness(method: F) -> F:
-    """A predicate of states (or steps) that must be true somewhere: guards against a vacuous
-    verdict.
+    """Mark a predicate that must be true in some state, or for some step.
+
+    It guards against a vacuous verdict.
     """
     return Mark("witness")(method)
 

@@ -13,8 +13,9 @@ _INSTALLED = Path(__file__).resolve().parents[2]
 
 
 class IonianError(Exception):
-    """An error that its message alone explains; the command line prints it and exits with
-    status 2.
+    """An error that its message alone explains.
+
+    The command line prints it, and exits with status 2.
     """
 
 
@@ -23,8 +24,9 @@ class InternalError(IonianError):
 
 
 class SpecError(IonianError):
-    """A spec that the language refuses: `file:line:column: what was found; what to
-    write instead`.
+    """The language refuses a spec.
+
+    The message reads `file:line:column: what was found; what to write instead`.
     """
 
     def __init__(self, message: str, file: str = "", line: int = 0, column: int = 0) -> None:
@@ -60,8 +62,9 @@ def is_shipped(file: str) -> bool:
 
 
 def short_path(file: str) -> str:
-    """A file as a message shows it: relative to the current folder or to Ionian's own, as in
-    `spec/raft.py`.
+    """A file as a message shows it, such as `spec/raft.py`.
+
+    The path is relative to the current folder, or to Ionian's own.
     """
     return _relative_to(os.getcwd(), file)
 
@@ -88,8 +91,9 @@ def running_line(module: str) -> int:
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:
-    """What to add to a message about an unknown name: the known one that it resembles, capitals
-    aside; nothing where none does.
+    """A hint at the known name that an unknown one resembles, to add to a message.
+
+    Case does not matter. The hint is empty if no name is close.
     """
     folded = {k.casefold(): k for k in known}
     nearest = difflib.get_close_matches(name.casefold(), folded, n=1)
@@ -97,9 +101,7 @@ def did_you_mean(name: str, known: Iterable[str]) -> str:
 
 
 def nearest_or(name: str, known: Iterable[str], otherwise: str) -> str:
-    """What to write instead of an unknown name: the known one that it resembles, or else what the
-    caller says.
-    """
+    """A hint at the known name that an unknown one resembles, or else `otherwise`."""
     return did_you_mean(name, known).removeprefix("; ") or otherwise
 
 

@@ -49,8 +49,9 @@ from spec.language.values import rule_id
 
 
 class Definitions:
-    """What the class and its bases define: variables, methods, rules; helpers are parsed
-    on demand.
+    """The variables, methods and rules that a class and its bases define.
+
+    Helpers are parsed on demand.
     """
 
     def __init__(self, members: Members) -> None:

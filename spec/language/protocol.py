@@ -1,6 +1,4 @@
-"""Protocols as ordinary Python: states, actions, and the base class that runs a spec
-under CPython.
-"""
+"""Runs a spec as ordinary Python: its states, its actions and its base class."""
 
 # ruff: noqa: PLC0414  # programs import the decorators and states from here
 from __future__ import annotations
@@ -177,9 +175,7 @@ class Protocol:
 
     @classmethod
     def scope_names(cls) -> dict[str, int]:
-        """All that a scope must set, the sorts and then the constants, each with its
-        least value.
-        """
+        """The least value of each name that a scope must set: sorts first, then constants."""
         sorts = cls._without_parts().sort_names()
         return dict.fromkeys(sorts, 1) | {name: 0 for name, _ in cls.ir.constants}
 
@@ -245,8 +241,9 @@ class Protocol:
 
     @classmethod
     def rule_named(cls, name: str) -> str:
-        """The rule that a name, or the unique beginning of one, stands for; SpecError where there
-        is none.
+        """The rule with this name, or the only rule whose name begins so.
+
+        Raises SpecError if there is no such rule.
         """
         rules = [r for r, _ in cls.ir.rules]
         wanted = rule_id(name)
@@ -282,8 +279,9 @@ class Protocol:
         return State(names, found)
 
     def frame(self, state: State, thaw: frozenset[str] = frozenset()) -> Any:
-        """An instance whose attributes are the state's variables; maps in `thaw` may be assigned
-        to.
+        """An instance whose attributes are the state's variables.
+
+        The maps in `thaw` may be assigned to.
         """
         frame = object.__new__(type(self))
         variables = state.items()

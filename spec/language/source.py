@@ -61,8 +61,9 @@ def module_tree(file: str) -> ast.Module:
 
 
 def top_level(node: ast.AST) -> Iterator[ast.AST]:
-    """The statements of a module outside its functions and classes, also those within `if` or
-    `try`.
+    """The statements of a module outside its functions and classes.
+
+    Those within an `if` or a `try` are included.
     """
     for part in ast.iter_child_nodes(node):
         yield part
@@ -185,9 +186,7 @@ class ClassText:
         return is_within and place.file == self.source.file
 
     def place_of(self, name: str) -> Place:
-        """The last line that sets a member, in the class or below it; else the line of
-        the class.
-        """
+        """The last line that sets a member, in the class or below it; else the class's line."""
         found: ast.AST = self.tree
         for item in self.tree.body:
             match item:

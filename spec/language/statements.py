@@ -41,8 +41,9 @@ class BodyParser(ExpressionParser):
     """Turns the statements of one definition into IR."""
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
-        """A sequence of statements, where `known` is known to begin with; locals defined in it end
-        with it.
+        """Parse a sequence of statements that begins with the facts in `known`.
+
+        Locals that it defines end with it.
         """
         with self.env.inner(known):
             return tuple(self.statements(nodes))

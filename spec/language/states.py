@@ -56,8 +56,9 @@ class State:
         return "\n".join(f"{name} = {show(value)}" for name, value in self.items())
 
     def diff(self, after: State) -> list[str]:
-        """What differs in another state, a line each: `variable[key]: old -> new`; sets and
-        channels show what came and went.
+        """The differences to another state, each as a line `variable[key]: old -> new`.
+
+        Sets and channels show what came and what went.
         """
         lines: list[str] = []
         for (name, old), (_, new) in zip(self.items(), after.items(), strict=True):

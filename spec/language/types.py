@@ -210,9 +210,7 @@ def number_of_elements(type_: Type, sizes: Mapping[type, int]) -> int:
 
 
 def elements_of(type_: Type, sizes: Mapping[type, int]) -> list[Any]:
-    """The elements of a sort, an enumeration or bool under CPython, where sorts have
-    these sizes.
-    """
+    """The elements of a sort, an enumeration or bool under CPython, at these sizes of sorts."""
     match type_:
         case SortType(cls=sort):
             return elements(sort, sizes[sort])

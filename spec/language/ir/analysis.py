@@ -26,8 +26,9 @@ def is_variable(expr: Expr) -> bool:
 
 
 def children(node: object) -> tuple[object, ...]:
-    """Direct sub-expressions, binders, domains and statements of an IR node (helpers are not
-    entered).
+    """The expressions, binders, domains and statements directly below an IR node.
+
+    Helpers are not entered.
     """
     found: list[object] = []
     for name in _fields(type(node)):  # type: ignore[arg-type]  # classes are hashable
@@ -52,8 +53,9 @@ def _fields(kind: type) -> tuple[str, ...]:
 
 
 def walk(node: object, into_helpers: bool = True) -> list[object]:
-    """A node and everything below it; bodies of helpers and procedures included unless told
-    otherwise.
+    """A node and everything below it.
+
+    By default, this includes the bodies of helpers and procedures.
     """
     found: list[object] = []
     stack = [node]
@@ -79,9 +81,7 @@ def written(node: object) -> set[str]:
 
 
 def may_lack_value(*nodes: object) -> bool:
-    """Whether evaluation may come to an expression without a value anywhere in some nodes, helpers
-    included.
-    """
+    """Whether some nodes, or their helpers, may evaluate an expression without a value."""
     partial = (e.Unwrap, e.At, e.Slice, e.Splice, e.Extend, e.Part, e.ExtremumOver)
     return any(isinstance(item, partial) or may_pass_end(item, "-") for item in walk_all(nodes))
 
@@ -102,9 +102,7 @@ def is_sum(item: object) -> bool:
 
 
 def may_pass_end(item: object, operator: str) -> bool:
-    """Whether a step from an element to another one may pass the last element (`+`), or the first
-    one (`-`).
-    """
+    """Whether a step between elements may pass the last one (`+`), or the first one (`-`)."""
     if isinstance(item, e.Neighbour):
         return (item.by > 0) == (operator == "+")
     return (

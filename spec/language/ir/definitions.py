@@ -1,5 +1,6 @@
-"""The statements of the IR, and what a protocol defines: variables, actions, properties and
-refinement mappings.
+"""The statements of the IR, and the definitions of a protocol.
+
+A protocol defines variables, actions, properties and refinement mappings.
 """
 
 from __future__ import annotations
@@ -155,8 +156,9 @@ class Action:
 
 @dataclass(frozen=True)
 class Property:
-    """A property; `kind` is invariant, action_property, witness, may_end, constraint or a temporal
-    kind.
+    """A property of a protocol.
+
+    `kind` is invariant, action_property, witness, may_end, constraint or a temporal kind.
 
     `on_step` tells whether it relates a state and its successor (reads are then primed or not).
     `topic` is not empty for a lemma: an invariant that a proof rests on.
@@ -183,9 +185,7 @@ TEMPORAL = ("eventually", "leads_to", "infinitely_often", "eventually_always")
 
 @dataclass(frozen=True)
 class Refinement:
-    """A refinement mapping: the abstract protocol and each of its variables over the concrete
-    state.
-    """
+    """A refinement mapping computes each variable of an abstract protocol from the state."""
 
     name: str
     target: type

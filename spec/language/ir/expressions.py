@@ -61,8 +61,9 @@ class Name(Expr):
 
 
 class Read(Expr):
-    """A state variable (`keys` empty) or one entry of a map variable; `primed` in the state after
-    the step.
+    """A read of a state variable or, with `keys`, of one entry of a map variable.
+
+    A `primed` read sees the state after the step.
     """
 
     variable: str
@@ -109,8 +110,9 @@ class IsNone(Expr):
 
 
 class Compare(Expr):
-    """`==`, `!=`, `<`, `<=`, `>` or `>=` of two values of one type (of sets: subset), evaluated
-    left to right.
+    """`==`, `!=`, `<`, `<=`, `>` or `>=` of two values of one type.
+
+    The left side is evaluated first. Sets are ordered by inclusion.
     """
 
     operator: str
@@ -306,8 +308,9 @@ class SortSize(Expr):
 
 
 class Constant(Expr):
-    """A plain number that the scope sets, never negative; the element with this number; or a
-    switch.
+    """A value that the scope sets.
+
+    It is a plain number that is never negative, the element with this number, or a switch.
     """
 
     name: str
@@ -385,8 +388,9 @@ class Extend(Expr):
 
 
 class Part(Expr):
-    """`sequence.part(first, last)`: the entries at these positions as a sequence of their own;
-    `tail` begins at 2.
+    """`sequence.part(first, last)`: the entries at these positions, as a new sequence.
+
+    `tail` is the part that begins at 2.
     """
 
     sequence: Expr

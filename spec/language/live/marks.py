@@ -31,8 +31,9 @@ PROGRESS_KINDS = ("progress", *MARKED_HELPERS)
 
 @dataclass(frozen=True)
 class Mark:
-    """A decorator of the language, with its argument: a caption, a topic or an
-    abstract protocol.
+    """A decorator of the language, with its argument.
+
+    The argument is a caption, a topic or an abstract protocol.
     """
 
     kind: str

@@ -78,9 +78,7 @@ _caches: list[Any] = []
 
 
 def until_read_again(cached: F) -> F:
-    """For a `functools` cache whose keys are protocol classes: clear it when a class is
-    read again.
-    """
+    """Clear a `functools` cache keyed by protocol classes whenever a class is read again."""
     _caches.append(cached)
     return cached
 

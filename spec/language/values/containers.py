@@ -301,8 +301,7 @@ class Seq(_Positioned[I, T]):
         return self.part(self.index(2), self.last)
 
     def part(self, first: I, last: I) -> Seq[I, T]:
-        """The entries at positions first..last as a sequence of their own, as
-        `SubSeq(s, first, last)` in TLA+.
+        """The entries first..last as a new sequence, like `SubSeq(s, first, last)` in TLA+.
 
         Undefined unless the sequence has all of them. With first = last + 1, it is empty.
         """

@@ -40,8 +40,9 @@ def in_force(rule: str) -> bool:
 
 @functools.cache
 def rule_id(name: str) -> str:
-    """The form of a rule's name used on the command line: lower case, words joined by hyphens, no
-    other signs.
+    """A rule's name as the command line writes it.
+
+    The words are in lower case and joined by hyphens. Other signs are dropped.
     """
     return "-".join("".join(c for c in name.lower() if c.isalnum() or c in " -").split())
 

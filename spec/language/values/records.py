@@ -61,8 +61,9 @@ def record(cls: type[T]) -> type[T]:
 
 
 def _maker(cls: type, names: list[str]) -> Any:
-    """`__new__` of a record: the fields are set on an object of a class that may change, which then
-    becomes a record.
+    """The `__new__` of a record.
+
+    It sets the fields on an object of a mutable class, and then turns that object into a record.
     """
     # A frozen dataclass's own `__init__` takes five times as long, and most of a step's time is
     # that of making messages.

@@ -33,8 +33,9 @@ def elements(cls: type[S], size: int) -> list[S]:
 
 
 class Sort(metaclass=_SortMeta):
-    """An unordered sort: elements are interchangeable, compare only with `==`, and print as n1, n2,
-    ...
+    """An unordered sort, whose elements are interchangeable.
+
+    Elements compare only with `==`, and print as n1, n2 and so on.
 
     A spec derives its own: `class Node(Sort): ...`.
     """
@@ -62,8 +63,9 @@ class Sort(metaclass=_SortMeta):
 
 
 class Ordered(int, metaclass=_SortMeta):
-    """An ordered sort of N elements 0..N-1; with `zero=True`, N elements 1..N and a zero below
-    them.
+    """An ordered sort of N elements, 0..N-1.
+
+    With `zero=True`, it has the N elements 1..N and a zero below them.
 
     `x + n` is the element n further on, even beyond the last one; only a step that stores such an
     element leaves the scope. `x - n` is the element n before it.
@@ -112,8 +114,9 @@ class Ordered(int, metaclass=_SortMeta):
 
 
 class Position(Ordered):
-    """The ordered sort of positions in sequences: 0 (before the first), 1..N, and N+1 (after the
-    last).
+    """The ordered sort of positions in sequences.
+
+    Entries stand at 1..N. Position 0 is before the first, and N+1 is after the last.
 
     N, the scope's size, is the length of the longest sequence.
     """
@@ -126,6 +129,7 @@ class ChannelSlot(Position):
 
 
 class Undefined(Exception):
-    """An expression without a value (a read past the end of a sequence, a field of None): a mistake
-    in the spec.
+    """An expression has no value, which is a mistake in the spec.
+
+    Examples are a read past the end of a sequence, and a field of None.
     """
