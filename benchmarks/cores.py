@@ -1,5 +1,6 @@
-"""The cores of Raft and Multi-Paxos, with three nodes in one process and in memory:
-entries a second, cost by length of log, memory.
+"""Measures the cores of Raft and Multi-Paxos, with three nodes in one process and in memory.
+
+The figures are entries a second, the cost by length of log, and memory.
 
 There are three ways to propose entries:
 

@@ -1,5 +1,6 @@
-"""`python -m benchmarks.latency [--write]`:
-run the commands of docs/simulate-a-cluster.md again, and compare or replace what the page shows.
+"""Runs the commands of docs/simulate-a-cluster.md again.
+
+`python -m benchmarks.latency` compares their output with the page. `--write` replaces it there.
 
 All times are virtual, so the output is the same on every machine.
 """
@@ -40,8 +41,9 @@ def transcript(page: str, command: str) -> str:
 
 
 def main() -> None:
-    """Run the page's commands; with `--write`, put their output into the page and draw
-    the picture.
+    """Run the page's commands.
+
+    With `--write`, put their output into the page and draw the picture.
     """
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks.latency",

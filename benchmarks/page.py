@@ -1,5 +1,6 @@
-"""What the benchmarks share:
-programs that they run, the machine, and their sections of docs/performance.md.
+"""What the benchmarks share.
+
+They run programs, describe the machine, and write their sections of docs/performance.md.
 """
 
 from __future__ import annotations
@@ -124,8 +125,10 @@ class Figures:
 
 
 def machine(**versions: str) -> dict[str, str]:
-    """Processor, cores that this process may use, memory, operating system, Python,
-    and versions of other programs.
+    """A description of this machine, with the versions of Python and of other programs.
+
+    It names the processor, the cores that this process may use, the memory and the operating
+    system.
     """
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
     information = Path("/proc/cpuinfo")
@@ -177,8 +180,9 @@ def print_targets(rows: Iterable[Row]) -> None:
 
 
 def with_section(page: str, section: str) -> str:
-    """The page with `section` in place of the one with the same `## heading`,
-    or else at its end.
+    """The page with `section` in place of the one with the same `## heading`.
+
+    A section with a new heading goes to the end.
     """
     parts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
     by_heading = {part.partition("\n")[0]: part.strip() for part in (*parts, section) if part}

@@ -1,5 +1,6 @@
-"""Counts the states of Paxos without a search and without the spec:
-`python -m benchmarks.paxos_states ACCEPTORS BALLOTS VALUES`.
+"""Counts the states of Paxos without a search and without the spec.
+
+Run it as `python -m benchmarks.paxos_states ACCEPTORS BALLOTS VALUES`.
 
 No message is ever removed, so a state is the set of messages sent, and its depth is their number.
 Every such set can be sent ballot by ballot. What a ballot may send depends only on the last vote of

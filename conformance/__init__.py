@@ -1,5 +1,6 @@
-"""Checks implementations against their specs, in random runs (`ionian refine impl`) and by proof
-(`ionian prove impl`).
+"""Checks implementations against their specs.
+
+`ionian refine impl` does so in random runs, and `ionian prove impl` by proof.
 
 Nothing in `impl` knows the spec, and nothing in `model_check` knows the implementation. The mapping
 between them knows both, so it stands here. It is a package, not a part of `tests/`, because the

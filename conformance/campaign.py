@@ -34,8 +34,9 @@ IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PA
 
 
 def find_implementation(name: str, progress: bool = False) -> Runs:
-    """One of Ionian's implementations, or a user's Raft:
-    `module:function` or `path/to/file.py:function`, the function that makes a node.
+    """One of Ionian's implementations, or a user's Raft.
+
+    A user names the function that makes a node, as `module:function` or `path/to/file.py:function`.
 
     `progress` asks for the judge of progress, which Ionian's implementations always get.
     """

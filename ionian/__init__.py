@@ -148,9 +148,7 @@ def __getattr__(name: str) -> Any:
 
 
 def check_packages(only: str | None = None) -> None:
-    """Raise ImportError if a package of the user hides one of Ionian's packages with the
-    same name.
-    """
+    """Raise ImportError if a user's package hides Ionian's package of the same name."""
     for package, part in (
         ("spec", "language"),
         ("impl", "raft"),

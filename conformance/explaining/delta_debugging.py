@@ -14,8 +14,9 @@ def shrink(
     failing: Callable[[list[T]], list[T] | None],
     kinds: Sequence[Callable[[T], Hashable]] = (),
 ) -> list[T]:
-    """Leave out events as long as the run still fails:
-    all of one kind, then halves, quarters and so on.
+    """Leave out events as long as the run still fails.
+
+    All events of one kind go first, then halves of the run, quarters and so on.
 
     Args:
         moves: the events of a failing run.

@@ -1,5 +1,6 @@
-"""The checker that all protocols share: it compares the state of a run of the spec with that of an
-implementation, and describes what differs.
+"""The checker that all protocols share.
+
+It compares the spec's state with that of an implementation, and describes what differs.
 """
 
 from __future__ import annotations
@@ -160,8 +161,9 @@ def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
 
 
 def changed_cells(run: Run, mapped: Cells) -> list[str]:
-    """The cells that an event changed, from the spec's value before it to the implementation's
-    after it.
+    """The cells that an event changed.
+
+    Each line shows the spec's value before the event, and the implementation's value after it.
     """
     return [
         f"{d.variable}[{d.key}]: {show(d.spec)} -> {show(d.implementation)}"

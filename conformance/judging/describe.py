@@ -179,16 +179,15 @@ def _value(value: object) -> str:
 
 
 def name_nodes(text: str) -> str:
-    """A text with each node as `n1`,
-    also where a Paxos spec says `a1` and the implementation `node 1`.
+    """A text with each node written as `n1`.
+
+    A Paxos spec says `a1`, and the implementation says `node 1`.
     """
     return re.sub(r"\b(?:a|node )(\d+)\b", r"n\1", text)
 
 
 def capitalized(sentence: str) -> str:
-    """A sentence with a capital first letter,
-    unless it starts with the name of a node or with bytes.
-    """
+    """A sentence with a capital first letter, unless it starts with a node's name or bytes."""
     return sentence if re.match(r"n\d|b'", sentence) else sentence[0].upper() + sentence[1:]
 
 

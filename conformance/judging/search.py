@@ -129,8 +129,7 @@ class StepSearch:
     def closest_steps(
         self, variables: Collection[str], candidates: Candidates, node: Any
     ) -> list[CloseStep]:
-        """For each action that writes one of some variables, the step that gets furthest, of all
-        arguments tried.
+        """The step that gets furthest, for each action that writes one of some variables.
 
         Args:
             variables: the variables that differ.

@@ -1,5 +1,6 @@
-"""What the nodes of a cluster know, in words:
-whom each follows, how far its log is, and what a leader waits for.
+"""Says in words what the nodes of a cluster know.
+
+It tells whom each node follows, how far its log is, and what a leader waits for.
 """
 
 from __future__ import annotations

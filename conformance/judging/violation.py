@@ -76,8 +76,9 @@ class Difference:
 
 
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
-    """The wrong fields of a node's message, if the spec sends a message of the same kind;
-    otherwise empty.
+    """The wrong fields of a node's message.
+
+    The text is empty unless the spec sends a message of the same kind.
     """
     for sent in differences:
         wanted = next(
@@ -166,8 +167,9 @@ class RefinementViolation(Exception):
 
 
 class BrokenDuty(RefinementViolation):
-    """All events are steps of the spec, but a node has not done what a scripted run demands
-    (`duties.py`).
+    """A node has not done what a scripted run demands (`duties.py`).
+
+    All events are still steps of the spec.
     """
 
 

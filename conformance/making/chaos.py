@@ -1,6 +1,4 @@
-"""Random runs in which anything may happen at any time,
-and a recorder for runs of the simulator.
-"""
+"""Random runs in which anything may happen at any time, and a recorder for simulated runs."""
 
 from __future__ import annotations
 
@@ -165,8 +163,9 @@ class Chaos:
 
 
 class Recorder:
-    """Records a run of the simulator as method calls of a ScriptedCluster,
-    so that it can be shortened.
+    """Records a run of the simulator as method calls of a ScriptedCluster.
+
+    In this form, the run can be shortened.
     """
 
     def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:

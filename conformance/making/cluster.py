@@ -326,8 +326,9 @@ class ScriptedCluster:
                             self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
-        """The faults of the run end, except those of a world,
-        which the cluster's seed draws by default.
+        """End the faults of the run, except those of a world.
+
+        By default, the cluster's seed chooses the world.
 
         Returns True if clients are served, and False if that could not be decided. Raises Stuck if
         they wait for ever.
@@ -395,8 +396,9 @@ class Play:
 
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
-        """Repeat the run: the failure if there is one,
-        and the calls up to there that had an effect.
+        """Repeat the run.
+
+        Returns the failure, if there is one, and the calls up to there that had an effect.
         """
         cluster = self.cluster()
         try:

@@ -271,8 +271,9 @@ class Runs:
         situation: Situation | None = None,
         brief: bool = False,
     ) -> Outcome:
-        """So many random events, or a situation in a cluster at rest, sometimes after another
-        situation. The name seeds the choices.
+        """Run `count` random events, or a situation in a cluster at rest.
+
+        Sometimes another situation comes first. The name seeds the choices.
         """
         random = Random(name)
         cluster = self._start(nodes, seed, **self._settings(random, nodes), **self._caller(name))
@@ -426,8 +427,9 @@ class Runs:
         return self._followed(go, recorder.checker, play)
 
     def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Called before a run of the simulator,
-        which has no ScriptedCluster for a subclass to extend.
+        """Let a subclass observe a run of the simulator, before it begins.
+
+        Such a run has no ScriptedCluster that the subclass could extend.
         """
 
     @staticmethod
@@ -457,8 +459,9 @@ class Runs:
 
 
 def _refuse_unreadable(error: Exception) -> None:
-    """Raise IonianError if the checker itself has missed an attribute of a node:
-    this says nothing about the implementation.
+    """Raise IonianError if the checker itself has missed an attribute of a node.
+
+    Such an error does not show that the implementation is wrong.
     """
     frame = traceback.extract_tb(error.__traceback__)[-1]
     place = shown_place(frame.filename, frame.lineno or 0)

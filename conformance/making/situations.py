@@ -1,5 +1,4 @@
-"""Situations of replicated logs:
-events that belong together and rarely follow each other by chance.
+"""Situations of replicated logs: events that belong together, but rarely meet by chance.
 
 Random runs put them anywhere (`chaos.py`). As a run of its own, each one starts in a cluster at
 rest and ends with `recover`. In each, the first node is the leader, unless a random run has none at
@@ -75,8 +74,9 @@ def pass_time(c: ScriptedCluster, group: Sequence[int], ticks: int) -> None:
 
 
 def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = None) -> int:
-    """Time passes in a group until one of its nodes leads:
-    if possible `first`, whose clock is faster.
+    """Time passes in a group until one of its nodes leads.
+
+    `first` has a faster clock, so that it wins if possible.
     """
     for number in range(MOST_TICKS):
         leader = next((n for n in group if c.role(n) == "leader"), None)

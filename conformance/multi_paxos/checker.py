@@ -164,9 +164,7 @@ class Checker(PaxosChecker):
 
     @staticmethod
     def _once_for_all_nodes(sent: Iterable[messages.Message]) -> Iterator[messages.Message]:
-        """The messages, without an Accept that has the very commands of the one before it, for
-        another node.
-        """
+        """The messages, without each Accept that only repeats the one before for another node."""
         before = None
         for m in sent:
             accept = (

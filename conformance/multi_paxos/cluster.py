@@ -94,9 +94,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             self.pause(self._lease_ticks * random.choice([0.25, 0.5, 1, 1.5]))
 
     def resume(self, n: int) -> None:
-        """The node restarts from its disk, and its state machine has survived the crash
-        (duty 8).
-        """
+        """The node restarts from its disk, with a state machine that has survived (duty 8)."""
         host = self.hosts[n]
         if host.node is None:
             self._note("resume", n)

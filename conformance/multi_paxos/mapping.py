@@ -55,14 +55,17 @@ class CheckedNode(Protocol):
 
     @property
     def disk(self) -> Disk[MemoryStorage, Any]:
-        """The state on disk: `storage.max_bal`, and the votes by `storage.log.votes_from(slot)`,
-        each with slot, ballot and command. With leases, also `storage.lease_vote`.
+        """The state on disk.
+
+        The checker reads `storage.max_bal` and, with leases, `storage.lease_vote`.
+        `storage.log.votes_from(slot)` gives the votes, each with its slot, ballot and command.
         """
 
     @property
     def writing(self) -> Ready | None:
-        """The Ready that the node has handed out: `committed`, `read_states`, and `votes` with the
-        slots that are written.
+        """The Ready that the node has handed out.
+
+        The checker reads `committed`, `read_states`, and `votes` with the slots that are written.
         """
 
     @property

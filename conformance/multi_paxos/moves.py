@@ -17,9 +17,7 @@ def ask(c: MultiPaxosCluster, n: int, other: int) -> None:
 
 
 def lead(c: MultiPaxosCluster, n: int, follower: int) -> None:
-    """A node becomes leader with the promise of one follower, after as many elections as
-    it needs.
-    """
+    """A node stands for election until it leads, with the promise of one follower."""
     for _ in range(MOST_TICKS):
         if c.role(n) in ("", "leader"):
             return

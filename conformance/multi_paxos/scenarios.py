@@ -24,8 +24,9 @@ SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
-    """A leader receives a vote for its earlier ballot while it proposes another command for the
-    same slot in a later ballot.
+    """A leader receives a vote for its earlier ballot.
+
+    By then it proposes another command for the same slot, in a later ballot.
     """
     lead(c, 1, 2)
     tell(c, 1, 2)
@@ -95,8 +96,9 @@ def vote_unknown_to_the_leader(c: MultiPaxosCluster) -> None:
 
 
 def two_votes(c: MultiPaxosCluster) -> None:
-    """A new leader learns of votes for two commands in one slot: its own, and one in a higher
-    ballot.
+    """A new leader learns of votes for two commands in one slot.
+
+    One vote is its own, and the other is in a higher ballot.
     """
     forgotten_proposal(c)
     c.work(2)
@@ -106,8 +108,9 @@ def two_votes(c: MultiPaxosCluster) -> None:
 
 
 def vote_for_a_former_leader(c: MultiPaxosCluster) -> None:
-    """A follower has votes in the leader's ballot before and after a slot, but there only one for a
-    command that was not chosen.
+    """A follower's only vote in a slot is for a command that was not chosen.
+
+    Before and after that slot, it has votes in the leader's ballot.
     """
     forgotten_proposal(c)
     tell(c, 2, 3)
@@ -163,8 +166,9 @@ def many_slots(c: MultiPaxosCluster) -> None:
 
 
 def unknown_commit(c: MultiPaxosCluster) -> None:
-    """Only one node of a read's quorum has voted for a chosen command, and it does not know that it
-    is chosen.
+    """Only one node of a read's quorum has voted for a chosen command.
+
+    This node does not know that the command is chosen.
     """
     lead(c, 1, 2)
     c.propose(1)
@@ -193,9 +197,7 @@ def read_at_a_former_leader(c: MultiPaxosCluster) -> None:
 
 
 def answer_from_before_a_restart(c: MultiPaxosCluster) -> None:
-    """The reply to a read arrives after the reader has restarted, and now waits for
-    another read.
-    """
+    """The reply to a read arrives when the reader has restarted and waits for another read."""
     lead(c, 1, 2)
     c.read(3)
     tell(c, 3, 2)

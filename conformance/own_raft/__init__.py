@@ -1,5 +1,6 @@
-"""Checks a Raft that is not Ionian's own against `spec/any_raft.py`, in this process.
-docs/check-your-own-raft.md is its page.
+"""Checks a user's own Raft against `spec/any_raft.py`, in this process.
+
+docs/check-your-own-raft.md shows how to use it.
 
 `node.py` says what a user writes, and `harness/` builds such a node around an asyncio Raft.
 `loading.py` finds the user's function. `host.py` turns the node into what the runs of all

@@ -1,5 +1,6 @@
-"""What Ionian asks of a Raft that is not its own:
-a function that makes a node, three methods and five attributes.
+"""What Ionian asks of a user's own Raft.
+
+It needs a function that makes a node, and the node needs three methods and five attributes.
 
 `docs/check-your-own-raft.md` shows them at work, and describes the messages.
 """

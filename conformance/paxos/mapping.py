@@ -39,9 +39,7 @@ class CheckedNode(Protocol):
 
     @property
     def disk(self) -> Disk[PaxosStorage, Any]:
-        """The acceptor's state on disk: `storage.acceptor.max_bal`
-        and `storage.acceptor.max_vote`.
-        """
+        """The state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
 
     @property
     def node(self) -> PaxosNode | None:

@@ -72,8 +72,9 @@ class TrackedNode:
 
 
 class Checker(RefinementChecker):
-    """Takes the steps of the spec for the events of a cluster,
-    and compares both sides after each Ready, crash and restart.
+    """Takes the steps of the spec for the events of a cluster.
+
+    It compares both sides after each Ready, crash and restart.
 
     Args:
         hosts: the cluster, before the first event.
@@ -126,9 +127,7 @@ class Checker(RefinementChecker):
         self.sampler(event)
 
     def covered(self) -> set[str]:
-        """The kinds of beliefs that were compared, the monitor,
-        and the invariant of the code's proof.
-        """
+        """What was checked: kinds of beliefs, the monitor, and the invariant of the code."""
         return self.beliefs.shown | {MONITORED} | self.sampler.findings | self._off
 
     # --- Events

@@ -234,8 +234,9 @@ class RaftCluster(cluster.ScriptedCluster):
     # --- Snapshots and transfers
 
     def begin_without_snapshot(self, n: int) -> None:
-        """The node hands out a Ready while its storage cannot provide a snapshot,
-        as `Storage.snapshot` allows.
+        """The node hands out a Ready while its storage cannot provide a snapshot.
+
+        `Storage.snapshot` allows this.
         """
         host = self.hosts[n]
         if host.has_work() and n not in self.writing:
@@ -285,9 +286,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self._handle(events.ReportSnapshot(n, follower, delivered))
 
     def report_losses(self) -> None:
-        """Hosts hear of the snapshots that were lost, and of which they have not heard yet
-        (duty 8).
-        """
+        """Hosts hear of each lost snapshot that was not yet reported to them (duty 8)."""
         for (sender, receiver), waiting in self.links.items():
             if (sender, receiver) in self._unreported and not any(
                 type(m) is messages.InstallSnapshot for m in waiting
@@ -306,9 +305,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self.report(message.sender, message.receiver, delivered)
 
     def stand(self, n: int) -> None:
-        """The node's clock ticks until the node starts an election,
-        or its longest timeout has passed.
-        """
+        """The node ticks until it starts an election, or its longest timeout has passed."""
         node = self.hosts[n].node
         if node is not None:
             before = node.role, node.current_term

@@ -1,5 +1,4 @@
-"""Compares the state of a Raft cluster with the state of the spec, after each event,
-where either can have changed.
+"""Compares a Raft cluster with the spec after each event, wherever either can have changed.
 
 An event at a node changes only this node and the messages. So does a step of the spec
 (`tests/model_check/behaviour/test_effects.py` checks it). So it is enough to compare this node, in
@@ -121,8 +120,9 @@ class Comparison:
         return unknown_messages(self.run, mark, self.translation.translate_all(sent))
 
     def applied(self, s: NodeState, ready: Ready) -> str:
-        """What is wrong with the entries that a node applies;
-        empty if they are the next committed ones.
+        """What is wrong with the entries that a node applies.
+
+        The text is empty if they are the next committed ones.
         """
         name, committed = f"n{s.host.id}", ready.committed
         if ready.snapshot is not None:

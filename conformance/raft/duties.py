@@ -31,8 +31,9 @@ def _commit_index(c: RaftCluster) -> int:
 
 
 def demand_commit(c: RaftCluster, rule: str) -> None:
-    """Node 1, the leader, must commit what a majority has acknowledged, at the latest after its
-    next tick.
+    """Node 1, the leader, must commit what a majority has acknowledged.
+
+    It has time until the end of its next tick.
     """
     c.tick(1)
     talk(c, [1])
@@ -64,8 +65,9 @@ def old_acknowledgement(c: RaftCluster) -> None:
 
 
 def refusal_after_an_acknowledgement(c: RaftCluster) -> None:
-    """A follower has acknowledged an entry, and refuses a later one,
-    because the one between was lost. What it has acknowledged still counts.
+    """What a follower has acknowledged still counts after it refuses a later entry.
+
+    It refuses because the entry between the two was lost.
     """
     c.elect(1)
     c.propose(1)

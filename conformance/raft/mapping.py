@@ -1,5 +1,4 @@
-"""The refinement mapping: the state of `spec/deployed_raft.py` as a function of the state of a
-cluster.
+"""The refinement mapping computes the state of `spec/deployed_raft.py` from that of a cluster.
 
 Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
 handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec

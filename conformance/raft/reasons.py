@@ -1,5 +1,6 @@
-"""Why an implementation of Raft diverges, in the sentences of `ionian trace validate`:
-for steps that the spec allows with another effect.
+"""Says why an implementation of Raft diverges, if the spec allows its step with another effect.
+
+The sentences are those of `ionian trace validate`.
 """
 
 from __future__ import annotations

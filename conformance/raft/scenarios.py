@@ -104,8 +104,9 @@ def read_after_the_round(c: RaftCluster) -> None:
 
 
 def read_in_a_minority(c: RaftCluster) -> None:
-    """A leader in a minority accepts a read, while the other three nodes have elected a new leader
-    and committed more.
+    """A leader in a minority accepts a read.
+
+    The other three nodes have already elected a new leader, and committed more.
     """
     c.elect(1)
     c.propose(1)
@@ -135,8 +136,9 @@ def replaced_while_written(c: RaftCluster) -> None:
 
 
 def snapshot_within_the_log(c: RaftCluster) -> None:
-    """A follower receives a snapshot that ends before its own last entry,
-    and learns that this entry is committed, too.
+    """A follower receives a snapshot that ends before its own last entry.
+
+    It learns that this entry is committed, too.
     """
     c.elect(1)
     c.calm(2)
@@ -169,9 +171,7 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
 
 
 def answer_of_an_earlier_term(c: RaftCluster) -> None:
-    """A deposed leader leads again,
-    and only then receives a follower's reply from its first term.
-    """
+    """A deposed leader leads again, and only then receives a reply from its first term."""
     c.elect(1)
     c.propose(1)
     c.work(1)
@@ -219,9 +219,7 @@ def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
 
 
 def longer_but_older_log(c: RaftCluster) -> None:
-    """A candidate has more entries than the voter,
-    but the voter's last entry is of a later term.
-    """
+    """A candidate has more entries than the voter, whose last entry is of a later term."""
     c.elect(1)
     c.propose_batch(1)
     c.work(1)

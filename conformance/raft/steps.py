@@ -236,8 +236,7 @@ class RaftSearch(StepSearch):
                 self.take("append_entries", n, peer, append.entries.last)
 
     def _stronger(self, n: Node, peer: Node, m: AppendEntries) -> AppendEntries:
-        """The AppendEntries that the spec sends instead,
-        with at least the same effect on its receiver.
+        """The AppendEntries that the spec sends instead, which has at least the same effect.
 
         The leader may have made the message before it committed more. It may also send again what
         the receiver is known to hold. The receiver has that part of the leader's log on its disk,
@@ -274,9 +273,7 @@ class RaftSearch(StepSearch):
             self.take("acknowledge_committed", s.node)
 
     def acknowledge(self, s: NodeState, sent: Sequence[messages.Message]) -> None:
-        """Find what the spec has acknowledged where a follower acknowledges fewer entries than it
-        holds.
-        """
+        """Find what the spec has acknowledged, if a follower acknowledges less than it holds."""
         replies, last = self.run.peek("append_replies"), len(self.run.peek("log", s.node))
         for m in sent:
             if type(m) is messages.AppendReply and m.success:

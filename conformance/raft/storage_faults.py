@@ -78,9 +78,7 @@ class FaultChecks(ABC):
                 assert self._recovered(folder) == expected, "a write after zeros was lost"
 
     def test_a_flipped_bit_is_refused(self) -> None:
-        """The storage raises an error and changes no file,
-        or it has lost at most its last write.
-        """
+        """The storage raises an error and changes no file, or loses at most its last write."""
         for run in self._runs(lambda _: True):
             with self._opened(run.folder) as storage:
                 _append(storage, b"last")

@@ -1,5 +1,6 @@
-"""Random writes to a storage, what must be there afterwards,
-and what a crash may leave of its files.
+"""Random writes to a storage.
+
+A run knows what must be stored afterwards, and what a crash may leave of the files.
 """
 
 from __future__ import annotations
@@ -123,9 +124,7 @@ class Run:
         )
 
     def crashes(self) -> Iterator[tuple[int, dict[str, bytes]]]:
-        """What crashes may leave, each with the number of writes that were made before the
-        interrupted one.
-        """
+        """The files that each crash may leave, with the number of writes finished before it."""
         for number in range(_WRITES):
             before, after = (
                 {name: content for name, (_, content) in files.items()}

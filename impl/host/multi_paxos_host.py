@@ -95,8 +95,9 @@ class MultiPaxosHost(LogHost):
         return ready.messages
 
     def must_sync(self) -> bool:
-        """Duty 2: ballots and votes must be synced before `messages_after_write` leave, but the
-        commit index need not.
+        """Whether the write must be synced before `messages_after_write` leave (duty 2).
+
+        Ballots and votes need a sync. The commit index does not.
         """
         ready = self.writing
         return ready is not None and bool(

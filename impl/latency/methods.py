@@ -1,6 +1,4 @@
-"""The ways to write and to read whose latency is measured, each with the formula for
-its minimum.
-"""
+"""The ways to write and to read that are measured, each with the formula of its minimum latency."""
 
 from __future__ import annotations
 

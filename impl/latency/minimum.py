@@ -1,5 +1,7 @@
-"""Formulas for the minimum latency: a message takes half a round trip, processing takes no time,
-and nothing else is in progress.
+"""Formulas for the minimum latency.
+
+They assume that a message takes half a round trip, that processing takes no time, and that nothing
+else is in progress.
 
 Times are in microseconds. `fsync` is the time of a synchronous write. A node's own vote costs no
 round trip, so its *nearest quorum* is itself and the nearest other members that make up a majority
@@ -58,8 +60,9 @@ class Deployment:
 
 
 def commit(deployment: Deployment, leader: int, client: int, fsync: int) -> int:
-    """A command under a stable leader, in Raft or Multi-Paxos, from the client's node until that
-    node may answer.
+    """The latency of a command under a stable leader, in Raft or Multi-Paxos.
+
+    It runs from the command's arrival at the client's node until that node may answer.
 
     The leader writes while its messages travel. The replies of its nearest quorum come after its
     own write. A client at another node adds the round trip to the leader.
@@ -68,10 +71,10 @@ def commit(deployment: Deployment, leader: int, client: int, fsync: int) -> int:
 
 
 def decree(deployment: Deployment, proposer: int, fsync: int) -> int:
-    """A command in Single-Decree Paxos, without a leader: the proposer writes its ballot, then both
-    phases follow.
+    """The latency of a command in Single-Decree Paxos, without a leader.
 
-    Each of these three parts begins with a write: the ballot, the promises, the votes.
+    The proposer writes its ballot, and then both phases follow. Each of these three parts begins
+    with a write: the ballot, the promises, the votes.
     """
     return 2 * deployment.quorum_round_trip(proposer) + 3 * fsync
 

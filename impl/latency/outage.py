@@ -29,8 +29,9 @@ _ANSWERS = 10
 
 
 def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = None) -> int:
-    """The election timeout in microseconds: the wanted one, or one second, or longer if the network
-    or the disks are slow.
+    """The election timeout in microseconds.
+
+    Without a wanted one, it is one second, or longer if the network or the disks are slow.
 
     Raises:
         LatencyError: The wanted timeout is so short that followers would start elections before
@@ -49,8 +50,7 @@ def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = No
 
 
 def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
-    """Microseconds from the last write under a leader that crashes to the first one under the next
-    leader.
+    """Microseconds from the last write under a crashing leader to the first under the next one.
 
     Args:
         deployment: The nodes and their regions.

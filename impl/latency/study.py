@@ -1,5 +1,6 @@
-"""Measures all latency figures of a topology: minimum, p50 and p99 for each method, leader region
-and client region.
+"""Measures all latency figures of a topology.
+
+Each method gets its minimum, p50 and p99, for each region of the leader and of the client.
 """
 
 from __future__ import annotations
@@ -126,8 +127,9 @@ class Study:
         return sorted(self.homes, key=self.wait)
 
     def wait(self, leader: str) -> tuple[int, int]:
-        """The minimum latency of a write with the leader in this region: for a client there, then
-        the sum over all regions.
+        """The minimum latency of a write with the leader in this region.
+
+        Returns the latency for a client in the same region, and the sum over all regions.
         """
         times = {client: self.find("raft", client, leader).minimum for client in self.homes}
         return times[leader], sum(times.values())

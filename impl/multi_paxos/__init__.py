@@ -1,5 +1,6 @@
-"""A replicated log by Multi-Paxos, as state machines without input or output: one `Node` for each
-member of the cluster.
+"""A replicated log by Multi-Paxos, as state machines without input or output.
+
+Each member of the cluster has one `Node`.
 
 Lamport, "Paxos Made Simple" (2001), section 3. Each slot of the log is an instance of Single-Decree
 Paxos, and a ballot holds for all slots. A leader goes through phase 1 once, for all open slots

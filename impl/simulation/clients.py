@@ -161,9 +161,7 @@ class Clients:
             )
 
     def collect(self, host: Host) -> None:
-        """Reply to the clients whose commands the host has applied, or whose reads it
-        may answer.
-        """
+        """Reply to clients whose commands the host has applied, or whose reads it may answer."""
         commands, reads = self._commands[host.id], self._reads[host.id]
         for _, reply in host.completed:
             if commands.get(reply.client) == reply.sequence:

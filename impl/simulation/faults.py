@@ -160,8 +160,9 @@ class Drift(LastingFault):
 
 @dataclass(frozen=True)
 class StrandLeader(LastingFault):
-    """The worst case for a lease: whoever leads is cut off, its clock is slow, and all others are
-    fast.
+    """The leader is cut off, its clock is slow, and all other clocks are fast.
+
+    This is the worst case for a lease.
     """
 
 

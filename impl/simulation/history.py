@@ -1,5 +1,6 @@
-"""The history of a run: each client operation, its times and its result, in the format `ionian` of
-`ionian linearize`.
+"""The history of a run: each client operation, with its times and its result.
+
+It is written in the format `ionian` of `ionian linearize`.
 """
 
 from __future__ import annotations
@@ -49,8 +50,9 @@ class Operation:
 
 
 def to_text(operations: Sequence[Operation], faults: Sequence[tuple[Fault, str]] = ()) -> str:
-    """A history as the text of a file: one line of JSON for each operation, then one for each
-    fault, with its description.
+    """A history as the text of a file.
+
+    Each operation is one line of JSON. Then each fault has a line, with its description.
     """
     moments = [(o.invoked, o.invoked_event) for o in operations] + [
         (o.returned or 0, o.returned_event or 0) for o in operations
@@ -58,8 +60,9 @@ def to_text(operations: Sequence[Operation], faults: Sequence[tuple[Fault, str]]
     moments.sort()
 
     def position(time: int) -> float:
-        """A time among the numbers of events: just after the last invocation or response
-        before it.
+        """The place of a time among the numbers of events.
+
+        It lies just after the last invocation or response before that time.
         """
         earlier = bisect_left(moments, (time, 0))
         return moments[earlier - 1][1] + 0.5 if earlier else 0

@@ -1,5 +1,6 @@
-"""State machines to replicate: a register and a key-value store, with sessions that execute each
-command once.
+"""State machines to replicate: a register and a key-value store.
+
+Their sessions execute each command once.
 
 A client numbers its commands, and repeats a command with the same number until it gets a reply
 (dissertation, section 6.3). Each command contains its client and its number.

@@ -183,9 +183,7 @@ class Simulation:
         return False
 
     def completes_change(self, time: int) -> bool:
-        """Run on until the last change of members is complete, at most for this
-        many microseconds.
-        """
+        """Run until the last change of members is complete, for at most `time` microseconds."""
         end = self.now + time
         while not self.operator.is_done and self.now < end:
             self.run(min(end, self.now + _GLANCE))

@@ -1,5 +1,6 @@
-"""The workload of a run: how many clients there are, what they ask for, how often, and how long
-they wait.
+"""The workload of a run.
+
+It says how many clients there are, what they ask for, how often, and how long they wait.
 """
 
 from __future__ import annotations

@@ -160,9 +160,7 @@ def _print_violated(result: Result, full: bool) -> None:
 
 
 def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: bool | None) -> None:
-    """Print the violation that the removal of a rule leads to, and the command that shows
-    the run.
-    """
+    """Print the violation that removing a rule leads to, and the command that shows the run."""
     out, result = console(), removal.result
     if result.verdict == "violated":
         what = Text(

@@ -176,8 +176,9 @@ class SpecCommand(click.Command):
 
 
 def _refuse_idle_rules(protocol: Protocol) -> None:
-    """A search without a rule says nothing about the rule if its part of the spec is
-    switched off.
+    """Refuse to remove a rule whose part of the spec is switched off.
+
+    Such a search would say nothing about the rule.
     """
     for rule in sorted(protocol.without):
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
@@ -230,9 +231,7 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
 
 
 def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
-    """Callback of an option for an amount of memory: 500MB, 4GB, 2GiB, or a plain number
-    of bytes.
-    """
+    """Parse an option's amount of memory: 500MB, 4GB, 2GiB, or a plain number of bytes."""
     if value is None:
         return None
     match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
@@ -375,9 +374,7 @@ def after_counterexample(html_file: Path | None) -> str:
 
 @dataclass(frozen=True)
 class Output:
-    """How the user wants the result of a search: what the report shows, and which files are
-    written.
-    """
+    """What the report of a search shows, and which files are written, as the user asked."""
 
     full: bool
     stats: bool
@@ -413,8 +410,9 @@ class Output:
 
 
 def output_options(command: Callable[..., int]) -> Callable[..., int]:
-    """For a command that makes one search: add the options of `Output`, and pass them as the
-    argument `output`.
+    """Add the options of `Output` to a command that makes one search.
+
+    The command receives them as the argument `output`.
     """
 
     @wraps(command)

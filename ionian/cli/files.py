@@ -1,5 +1,6 @@
-"""Output files of commands: checked before the work begins, then written completely or not
-at all.
+"""The output files of commands.
+
+Each is checked before the work begins, and then written completely or not at all.
 """
 
 from __future__ import annotations

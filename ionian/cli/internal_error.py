@@ -1,5 +1,6 @@
-"""Reports a bug of Ionian: one message, the traceback in a file, and a status that no
-verdict has.
+"""Reports a bug of Ionian.
+
+The user gets one message, the traceback in a file, and a status that no verdict has.
 """
 
 from __future__ import annotations

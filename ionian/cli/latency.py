@@ -1,5 +1,6 @@
-"""`ionian latency`: how long writes and reads take on a simulated cluster, and for how long no
-write succeeds when its leader crashes.
+"""`ionian latency`: how long writes and reads take on a simulated cluster.
+
+It also measures for how long no write succeeds after the leader crashes.
 """
 
 from __future__ import annotations

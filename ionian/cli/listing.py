@@ -70,8 +70,9 @@ def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:
 
 
 def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
-    """Print a whole spec: each step and property with its sentence, the rules, and the next
-    commands.
+    """Print a whole spec, and the commands to try next.
+
+    Each step and property comes with its sentence, and the rules follow.
     """
     found = protocol.ir
     _heading(out, f"{name}  ({short_path(found.place.file)}:{found.place.line})")

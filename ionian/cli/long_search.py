@@ -48,8 +48,9 @@ def save_of(save: Path | None, resume: Path | None) -> Save | None:
 
 
 def former_defaults(resume: Path | None) -> dict[str, object]:
-    """The scope and the reductions of a folder from an earlier release, whose defaults may have
-    been others.
+    """The scope and the reductions of a search that an earlier release saved.
+
+    That release may have had other defaults.
     """
     if resume is None:
         return {}

@@ -1,5 +1,6 @@
-"""`ionian refine impl NAME`: check an implementation against its spec, event by event, in many
-seeded runs.
+"""`ionian refine impl NAME`: check an implementation against its spec.
+
+The two are compared event by event, in many seeded runs.
 """
 
 from __future__ import annotations
@@ -362,9 +363,7 @@ def _fault(campaign: Campaign) -> str:
 
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:
-    """Write the run up to the divergence as a trace and as a page, if these files
-    were requested.
-    """
+    """Write the run up to the divergence as a trace and as a page, if the user asked for them."""
     for file, write in ((itf_file, Recording.to_itf), (html_file, write_recording)):
         if file is not None and (campaign.failure is None or not campaign.failure.play.moves):
             click.echo(

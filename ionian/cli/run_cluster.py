@@ -1,5 +1,6 @@
-"""`ionian run PROTOCOL`: simulate clusters under faults, and check that their clients' histories
-are linearizable.
+"""`ionian run PROTOCOL`: simulate clusters under faults.
+
+The command checks that the histories of their clients are linearizable.
 """
 
 from __future__ import annotations
@@ -358,8 +359,9 @@ def _run(
     drift: int | None,
     clock_error: int | None = None,
 ) -> Run:
-    """Simulate the run of a seed with its faults, let the cluster serve clients after them, and
-    check the clients' history.
+    """Simulate the run of a seed, and check the clients' history.
+
+    After the seed's faults end, the cluster gets time to serve its clients.
     """
     cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
     if protocol != "paxos":

@@ -1,5 +1,6 @@
-"""Makes sure that a command checks the specs and implementations of the present checkout, not an
-installed copy of them.
+"""Makes sure that a command checks the present checkout.
+
+It could otherwise check an installed copy of the specs and implementations.
 """
 
 from __future__ import annotations

@@ -112,8 +112,10 @@ def _settled(read: Callable[[], dict[Path, str]]) -> dict[Path, str]:
 
 
 def _texts(file: Path) -> dict[Path, str]:
-    """The text of a spec, and of all that it imports from its folder and from the two folders
-    above. The files need not be valid Python.
+    """The text of a spec, and of all that it imports from nearby.
+
+    Imports are looked up in its folder and in the two folders above. The files need not be valid
+    Python.
     """
     found: dict[Path, str] = {}
     waiting = [file]

@@ -72,9 +72,7 @@ class Behaviours:
         return found
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
-        """The address of given steps,
-        as far as they are possible under the scope and the rules of `root`.
-        """
+        """The address of given steps, as far as the scope and the rules of `root` allow them."""
         protocol = self.protocol(root)
         starts = protocol.initial_states(any_history=True)
         state = initial if initial in starts else starts[0]

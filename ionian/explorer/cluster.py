@@ -92,9 +92,7 @@ class Node:
 
 @dataclass(frozen=True)
 class Picture:
-    """A whole state: the nodes, what belongs to none of them, the messages,
-    and the history variables.
-    """
+    """A whole state: the nodes, shared facts, the messages, and the history variables."""
 
     nodes: tuple[Node, ...]
     shared: tuple[Fact, ...]

@@ -1,5 +1,6 @@
-"""The states that follow a state, as a drawing:
-one column for each number of steps, and the shortest way between two states.
+"""Draws the states that follow a state.
+
+The drawing has one column for each number of steps, and shows the shortest way between two states.
 """
 
 from __future__ import annotations

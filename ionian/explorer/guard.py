@@ -1,5 +1,6 @@
-"""Refuses requests that do not come from the reader's own browser window:
-other hosts' names, and other sites' scripts.
+"""Refuses requests that do not come from the reader's own browser window.
+
+Such requests name another host, or come from the scripts of another site.
 """
 
 from __future__ import annotations

@@ -1,5 +1,7 @@
-"""A history as a drawing: one lane for each client, time from left to right, faults above,
-and the response that does not fit in red.
+"""Draws a history, with one lane for each client.
+
+Time runs from left to right. Faults stand above the lanes, and the response that does not fit is
+red.
 
 Only the order of events decides on linearizability. So the drawing keeps their order, and stretches
 time until each operation has room for its text.

@@ -1,6 +1,4 @@
-"""The proof of the explored protocol:
-the page of its lemmas, and the order in which a run breaks them.
-"""
+"""Shows the lemmas of the explored protocol, and the order in which a run breaks them."""
 
 from __future__ import annotations
 

@@ -58,8 +58,9 @@ class Level:
 
 
 def _contenders(state: State) -> tuple[set[Node], set[Node]]:
-    """In a level with one term: the nodes that stand for election or have won it,
-    and those that can still stand.
+    """The nodes that stand for election or have won it, and those that can still stand.
+
+    The level must have only one term.
     """
     standing = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {
         won.node for won in state.leaders

@@ -82,9 +82,7 @@ class RecordedBehaviours(Behaviours):
         ]
 
     def _numbers(self, cls: type, state: State) -> list[int]:
-        """Numbers of elements of a sort:
-        the highest in use, the next one, then the others in use.
-        """
+        """Numbers of a sort's elements: the highest in use, the next, then the others in use."""
         used = sorted(
             {0, *(n for _, value in state.items() for n in _in_use(cls, value))}, reverse=True
         )

@@ -1,5 +1,6 @@
-"""Searches for the shortest way from a state to a violation, in a process of its own:
-it can be cancelled, and the pages stay quick.
+"""Searches for the shortest way from a state to a violation.
+
+The search has a process of its own, so it can be cancelled, and the pages stay quick.
 """
 
 from __future__ import annotations
@@ -36,8 +37,10 @@ which takes about as long.
 
 @dataclass(frozen=True)
 class Ended:
-    """The end of a search: the address of the run that breaks a property or,
-    if there is none, what was searched.
+    """The end of a search.
+
+    It has the address of the run that breaks a property. Without such a run, it says what was
+    searched.
     """
 
     found: Address | None
@@ -110,8 +113,9 @@ class Search:
 
 
 def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
-    """For a single removed rule of a shipped spec, the search that is known to show what the rule
-    prevents.
+    """The search that is known to show what the removed rule prevents.
+
+    There is one only if a single rule of a shipped spec is removed.
     """
     if len(address.without) != 1 or not type(protocol).__module__.startswith("spec."):
         return None
@@ -161,8 +165,10 @@ def _from_here(
     goal: str,
     pipe: Connection,
 ) -> Result:
-    """Search from a state: first within the constraints that are known to lead to a violation, then
-    everywhere.
+    """Search from a state.
+
+    The search first stays within the constraints that are known to lead to a violation. Then it
+    goes everywhere.
     """
     protocol, start = (
         behaviours.protocol(address),

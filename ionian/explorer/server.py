@@ -176,8 +176,10 @@ class Site:
         return RedirectResponse(f"{here}?{address.query()}", 303)
 
     def place(self, request: Request) -> tuple[str, Task | None, Protocol]:
-        """Where a request belongs: the path of its states, the level of the game, and the protocol
-        with the usual sizes there.
+        """Where a request belongs.
+
+        Returns the path of its states, the level of the game, and the protocol with the usual sizes
+        there.
         """
         level = request.path_params.get("level")
         if level is None:
@@ -234,8 +236,9 @@ class Site:
         )
 
     async def change(self, request: Request) -> Response:
-        """Lead to the same steps at another scope or with another rule removed, as far as they are
-        possible there.
+        """Lead to the same steps at another scope, or with another rule removed.
+
+        The steps are kept as far as they are possible there.
         """
         fields = request.query_params
         old = self.address(request, QueryParams(fields.get("of", "")))

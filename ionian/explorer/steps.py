@@ -1,5 +1,6 @@
-"""The steps that a state allows, each with what it changes,
-and those that it forbids, each with the reason.
+"""The steps that a state allows, and those that it forbids.
+
+An allowed step comes with what it changes, and a forbidden one with the reason.
 """
 
 from __future__ import annotations
@@ -246,9 +247,7 @@ def words(name: str) -> str:
 def _explained(
     protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None
 ) -> Impossible:
-    """A refusal in words: the comment that the spec has at the guard,
-    and the values that make the guard false.
-    """
+    """A refusal in words: the spec's comment at the guard, and the values that make it false."""
     denied, values = false_values(reason.step, reason)
     comment = (
         ""
@@ -289,8 +288,9 @@ _MUST = {
 
 
 def _must(focus: Focus) -> str:
-    """A false condition without a comment: `self.role[n] == Role.LEADER` is "The role must be
-    leader.".
+    """Put a false condition into words, if it has no comment.
+
+    `self.role[n] == Role.LEADER` becomes "The role must be leader."
     """
     match focus.node:
         case ast.Compare(

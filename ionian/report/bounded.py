@@ -134,8 +134,9 @@ def print_counterexample_to_induction(
     start: str = "a state that satisfies all invariants",
     word: str = "This step does not preserve",
 ) -> None:
-    """Print the states and steps, the property that fails at the end, and whether the first state
-    is reachable, if that was asked.
+    """Print the states and steps, and the property that fails at the end.
+
+    If the user asked, also say whether the first state is reachable.
 
     Variables that neither the steps nor the property read come last.
     """

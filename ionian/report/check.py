@@ -369,8 +369,9 @@ def print_counterexample(
 
 
 def print_explanation(out: Console, found: Explanation) -> None:
-    """Print a violated property: its meaning, the failing conjunct with its place, and the values
-    that falsify it.
+    """Print a violated property.
+
+    The text has its meaning, the failing conjunct with its place, and the values that falsify it.
     """
     put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
     put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
@@ -522,8 +523,9 @@ def _shortest(result: Result) -> str:
 
 
 def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
-    """Print the last step of a trace (or its initial state) as seen in the abstract protocol, which
-    does not allow it.
+    """Print the last step of a trace as the abstract protocol sees it, which forbids it.
+
+    A trace without steps shows its initial state instead.
     """
     what = (
         f"No step of {abstract} does what step {len(trace.steps)} does to its state"
@@ -541,8 +543,9 @@ def print_change(out: Console, before: State, after: State | None = None) -> Non
 
 
 def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
-    """Print the report: what was compared, the counterexample with its last step in the abstract
-    protocol, and the verdict.
+    """Print what was compared, the counterexample, and the verdict.
+
+    The last step of the counterexample is also shown in the abstract protocol.
     """
     print_origin(out, result.origin)
     depth = (

@@ -218,8 +218,9 @@ def describe_setting(name: str, value: object) -> str:
 
 
 def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
-    """Print the state of a cluster that serves no clients, the event after which it could not
-    recover, and who waits for what.
+    """Print the state of a cluster that serves no clients.
+
+    Also name the event after which it could not recover, and say who waits for what.
     """
     _section(out, "The nodes then:", error.nodes)
     out.print()

@@ -1,5 +1,6 @@
-"""The report on a history: an order of the operations, the response that does not fit, and the
-verdict.
+"""The report on a history.
+
+It shows an order of the operations, the response that does not fit, and the verdict.
 """
 
 from __future__ import annotations
@@ -82,8 +83,9 @@ def _not_located(result: Result) -> str:
 
 
 def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
-    """Print an order of the operations before the response that does not fit, then that response
-    and the reason.
+    """Print the response that does not fit, and the reason.
+
+    An order of the operations before that response comes first.
     """
     operation, model = violation.operation, violation.model
     reason = ""
@@ -109,9 +111,7 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
 
 
 def is_about_first_value(violation: NonLinearizable) -> bool:
-    """Whether the response does not fit the first value of its key: nothing had changed
-    it before.
-    """
+    """Whether the response does not fit its key's first value, which nothing had changed yet."""
     return any(all(violation.model.only_observes(o) for o in order) for order in violation.orders)
 
 
@@ -154,8 +154,9 @@ def _placed(operation: Operation) -> str:
 def _pending(
     result: Result, violation: NonLinearizable, order: Iterable[Operation]
 ) -> list[Operation]:
-    """The other operations that could have come next: they had been invoked, and are not in the
-    order.
+    """The other operations that could have come next.
+
+    They had been invoked, and are not in the order.
     """
     # In an order, a pending operation has an unknown result, so it is another object with the same
     # line and time.

@@ -1,5 +1,6 @@
-"""Draws behaviours in lanes: in the terminal, and in HTML for the page of a run and for the
-explorer.
+"""Draws behaviours in lanes, in the terminal and in HTML.
+
+The page of a run and the explorer both use the HTML.
 """
 
 from __future__ import annotations
@@ -31,8 +32,9 @@ class DrawingConsole(TextConsole, ABC):
 
 
 def print_lanes(out: Console, found: Diagram) -> None:
-    """Print one line for each step: a lane for each node, with its state if it has changed, and
-    what happened.
+    """Print one line for each step, which says what happened.
+
+    Each node has a lane that shows its state whenever the state changes.
     """
     if isinstance(out, DrawingConsole):
         out.draw_lanes(found)
@@ -136,8 +138,10 @@ def lanes_in_html(
 
 
 def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
-    """The steps to look at in a counterexample: the last ones that a removed rule would have
-    prevented, and the one that breaks the property.
+    """The steps to look at in a counterexample.
+
+    These are the last steps that a removed rule would have prevented, and the step that breaks the
+    property.
     """
 
     def step(number: int, word: str = "step") -> str:

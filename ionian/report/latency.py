@@ -81,8 +81,9 @@ def _election_timeout(study: Study) -> str:
 
 
 def _print_costs(out: Console, study: Study) -> None:
-    """Print a table of writes with the leader at its best and at its worst place, and of reads over
-    all its places.
+    """Print a table of what writes and reads cost.
+
+    Writes are shown with the leader at its best and its worst place, and reads over all places.
     """
     leaders = study.leaders
     best, worst = leaders[0], leaders[-1]
@@ -163,8 +164,9 @@ def print_heading(out: Console, topology: Topology, settings: Settings) -> None:
 
 
 def print_study(out: Console, study: Study) -> None:
-    """Print the latencies with a stable leader, by its place and the client's, then those without a
-    leader.
+    """Print the latencies with a stable leader, then those without a leader.
+
+    With a leader, they are listed by its place and the client's.
     """
     places = ", ".join(f"{region} {count}" for region, count in study.homes.items())
     out.print()

@@ -1,5 +1,6 @@
-"""A trace as an HTML page: its steps in lanes, the state beside them, and the reason why the last
-one violates a property.
+"""A trace as an HTML page.
+
+It shows the steps in lanes, the state beside them, and why the last step violates a property.
 
 The page needs no network: `page.html` is the template with its script, `lanes.py` draws the steps,
 and the states are put into it as JSON.
@@ -41,8 +42,9 @@ def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
 
 
 def write_recording(recording: Recording) -> str:
-    """The HTML page of an implementation's run: its events beside the steps of the spec, then the
-    divergence.
+    """The HTML page of an implementation's run.
+
+    It shows the events beside the steps of the spec, and then the divergence.
     """
     shown, end = diagram(recording.protocol, recording.trace), recording.divergence
     reason: Json = None
@@ -129,9 +131,7 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
 
 
 def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -> Json:
-    """The last step, or the initial state, as seen in the abstract protocol, which does not allow
-    it.
-    """
+    """The forbidden last step, or initial state, as the abstract protocol sees it."""
     name = f"refinement of {abstract}"
     if not trace.steps:
         return {
@@ -176,8 +176,9 @@ def _has_members(variable: ir.Variable) -> bool:
 
 
 def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Iterator[Json]:
-    """The differences between two states: `[variable, entry, value]`, for a set
-    `[variable, 0, added, removed]`. Without `before`, the whole state.
+    """The differences between two states, or the whole state if there is no `before`.
+
+    Each is `[variable, entry, value]`, or `[variable, 0, added, removed]` for a set.
     """
     for number, variable in enumerate(protocol.variables):
         new = after[variable.name]

@@ -24,8 +24,9 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Event:
-    """What an implementation did: its place in the record (`line 7`), a few words, and all that the
-    record says.
+    """Something that an implementation did.
+
+    It has a place in the record (`line 7`), a summary in a few words, and all that the record says.
     """
 
     place: str

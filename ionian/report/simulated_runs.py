@@ -237,9 +237,7 @@ def _print_broken_bounds(out: Console, cluster: SimulatedCluster) -> None:
 
 
 def _print_stuck(out: Console, simulation: Simulation, start: int) -> None:
-    """Print the state of a cluster that does not serve its clients, and what they have waited for
-    since a time.
-    """
+    """Print the state of a stuck cluster, and what its clients have waited for since `start`."""
     put(out, "The nodes at the end:", 0)
     for n, host in simulation.hosts.items():
         for line in describe_node(n, host):

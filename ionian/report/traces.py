@@ -1,5 +1,6 @@
-"""The report of `ionian trace validate`: the invalid line, what the node did wrong, the rule of
-Raft, then the verdict.
+"""The report of `ionian trace validate`.
+
+It shows the invalid line, what the node did wrong, the rule of Raft, and then the verdict.
 """
 
 from __future__ import annotations
@@ -38,9 +39,7 @@ _MOST_ENTRIES, _LINES_SHOWN, _NUMBERS_SHOWN = 5, 4, 8
 
 
 def print_trace_result(out: Console, result: Result) -> None:
-    """Print the report on one trace: first the reason, then the verdict, then the next useful
-    command.
-    """
+    """Print the report on one trace: the reason, the verdict, then the next useful command."""
     at, took = result.invalid_line, duration(result.seconds)
     if at is None:
         _print_valid(out, result, took)
@@ -176,8 +175,9 @@ def _print_invalid_line(out: Console, result: Result, at: InvalidLine) -> None:
 
 
 def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
-    """The next useful command: a run that breaks the cluster without the rule, or the node's lines
-    before this one.
+    """The next useful command.
+
+    It shows a run that breaks the cluster without the rule, or the node's lines before this one.
     """
     rule = next((name for _, name in Raft.ir.rules if NAMED[name] == at.reason.rule), None)
     if rule is not None:

@@ -1,5 +1,6 @@
-"""The report of `ionian prove --why`: a step that goes wrong, then the lemma's place in
-the proof.
+"""The report of `ionian prove --why`.
+
+It shows a step that goes wrong, and then the lemma's place in the proof.
 """
 
 from __future__ import annotations

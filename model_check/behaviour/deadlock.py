@@ -15,9 +15,7 @@ from spec.language.values import SparseMap
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:
-    """Whether guards forbid every step in a state,
-    and the spec does not say that it may end there.
-    """
+    """Whether guards forbid every step in a state where the spec may not end."""
     if may_end(protocol, state):
         return False
     steps = (step for act in protocol.ir.actions for step in protocol.choices(act, state))

@@ -27,10 +27,10 @@ def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None
 
 
 def place_of_change(protocol: ir.ProtocolIR, steps: Sequence[Step], variable: str) -> str:
-    """The place where the last step that changes a variable does so:
-    the statement, or the part of the step if there are several.
+    """The place where the last step that changes a variable does so.
 
-    Empty if no step changes it.
+    This is the statement or, if there are several, the part of the step that holds them. The place
+    is empty if no step changes the variable.
     """
     act = next(
         (

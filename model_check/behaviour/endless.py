@@ -37,8 +37,9 @@ class Instance:
         )
 
     def wrong_for_ever(self, trace: Trace) -> State | None:
-        """A state of the loop in which the predicate is false,
-        if the endless behaviour violates the property. Else None.
+        """A state of the loop in which the predicate is false.
+
+        Returns None unless the endless behaviour violates the property.
         """
         if trace.loop is None or not self._alike(trace.states[trace.loop], trace.states[-1]):
             return None

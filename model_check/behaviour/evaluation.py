@@ -57,8 +57,9 @@ _OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edg
 
 @contextmanager
 def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Iterator[None]:
-    """If an expression of the spec has no value, raise SpecError with its place, what was
-    evaluated, and the state.
+    """Raise SpecError if an expression of the spec has no value.
+
+    The message gives the place, what was evaluated, and the state.
     """
     try:
         yield
@@ -96,16 +97,15 @@ def _values_in(line: str, state: State | None) -> str:
 
 
 def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
-    """Like `Protocol.outcome`, but an expression without a value is reported with its step and
-    place.
-    """
+    """Like `Protocol.outcome`, but names the step and place of an expression without a value."""
     with guarded(protocol, step, state):
         return protocol.outcome(state, step)
 
 
 def attempts(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | NotEnabled]]:
-    """The step for each argument tuple of each action, in order, with the state after it,
-    or with the reason why it is not enabled.
+    """Try each action with each tuple of arguments, in order.
+
+    Each step comes with the state after it, or with the reason why it is not enabled.
 
     This is for searches, so it raises HistoryOverflow if only the history leaves the scope.
     """

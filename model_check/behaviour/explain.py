@@ -28,8 +28,10 @@ from spec.language.values import Undefined, show, sort_key
 
 @dataclass(frozen=True)
 class Explanation:
-    """A violated property: its meaning, the conjunct that fails with its place, the conditions
-    under which it must hold, and the values.
+    """Why a property is violated.
+
+    It has the property's meaning, and the failing conjunct with its place. It also has the
+    conditions under which that conjunct must hold, and the values.
     """
 
     property: str
@@ -94,9 +96,7 @@ def explain(
     *,
     arguments: tuple[Any, ...] = (),
 ) -> Explanation:
-    """Why a property (or the type invariant) is false in a state,
-    or for the step from `state` to `after`.
-    """
+    """Why a property, or the type invariant, is false in a state or for the step to `after`."""
     if name == TYPE_INVARIANT and (ill_typed(protocol, state) or not hasattr(protocol, name)):
         return _explain_types(protocol, state)
     activate(protocol.context)
@@ -264,8 +264,10 @@ def narrow(focus: Focus, value: bool) -> Focus:
 
 
 def condition_of(focus: Focus) -> Focus:
-    """The condition behind a false guard: without `or not in_force("rule")`, and in the helper that
-    it calls. All rules must be in force.
+    """The condition behind a false guard.
+
+    This drops `or not in_force("rule")`, and enters the helper that the guard calls. All rules must
+    be in force.
     """
     match focus.node:
         case ast.BoolOp(op=ast.Or(), values=operands) if rest := [
@@ -279,8 +281,9 @@ def condition_of(focus: Focus) -> Focus:
 
 
 def _in_words(body: Focus, doc: str) -> str:
-    """What a helper says of its arguments, from its docstring:
-    `Whether node n has voted (section 5.2).` is "n1 has voted".
+    """What a helper says of its arguments, from its docstring.
+
+    `Whether node n has voted (section 5.2).` becomes "n1 has voted".
     """
     says = re.sub(r"\s+", " ", doc.partition("\n\n")[0]).removesuffix(".")
     if not says.startswith("Whether "):
@@ -306,9 +309,7 @@ def _targets(loop: ast.comprehension) -> list[str]:
 
 
 def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
-    """The focus with each binding of a comprehension's variables that passes its filters,
-    in order.
-    """
+    """The focus with each binding that passes a comprehension's filters, in order."""
     if not generators:
         yield focus
         return
@@ -326,9 +327,7 @@ def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Foc
 
 
 def _values(focus: Focus) -> tuple[tuple[str, str], ...]:
-    """The bound names in the order of their binding, then the parts of the state that the focus
-    reads.
-    """
+    """The bound names in order, then the parts of the state that the focus reads."""
     found = {name: show(focus.names[name]) for name in focus.bound}
     # Of a log, show the entry that is read, not the whole log.
     elements = {id(n.value): n for n in ast.walk(focus.node) if isinstance(n, ast.Subscript)}

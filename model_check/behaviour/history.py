@@ -1,5 +1,4 @@
-"""Takes unread history variables out of a protocol,
-so that they do not multiply the states of a search.
+"""Removes unread history variables, so that they do not multiply the states of a search.
 
 No guard and no other variable reads history. So if no checked property reads a history variable
 either, a search can run the protocol *without* it: without the variable, and without the statements
@@ -40,8 +39,9 @@ from spec.language.protocol import Overgrown
 def unread_history(
     protocol: ir.ProtocolIR, *checked: ir.Property | ir.Refinement | ir.Expr
 ) -> tuple[str, ...]:
-    """The history variables on which neither these properties and mappings depend, nor any other
-    variable or guard.
+    """The history variables that these properties and mappings do not depend on.
+
+    No other variable and no guard depends on them either.
     """
     needed = {v.name for v in protocol.variables if v.kind != "history"}.union(
         *map(_needs, checked)
@@ -60,9 +60,7 @@ def unread_history(
 
 
 def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
-    """The protocol without some of its `unread_history`,
-    and without the properties that read it.
-    """
+    """The protocol without some of its `unread_history`, or the properties that read it."""
     if not ignored:
         return protocol
     derived = class_without_history(type(protocol), protocol.ir, ignored)
@@ -216,8 +214,9 @@ def _without(node: Any, places: set[ir.Place]) -> Any:
 
 
 def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
-    """The same for CPython: a plain class with the methods of one of a spec's classes, in which
-    `pass` replaces these statements.
+    """A plain copy of one of a spec's classes, with `pass` for the statements at these places.
+
+    CPython runs these methods, so they must lose the same statements as the IR.
     """
     made = type(owner.__name__, (), {"__copy_of__": owner})
     for method in (found for found in reading_of(cls).definitions() if found.owner is owner):

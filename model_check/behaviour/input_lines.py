@@ -78,9 +78,7 @@ def _decoder(parse_float: Callable[[str], object]) -> json.JSONDecoder:
 
 
 def strict_json(line: int, source: str, parse_float: Callable[[str], object] = float) -> Any:
-    """Like `json.loads`, but raises BadLine if a key appears twice,
-    or if a number is NaN or infinite.
-    """
+    """Like `json.loads`, but raises BadLine for a repeated key, NaN or an infinite number."""
     try:
         if source[:1] == "{":
             found, end = _decoder(parse_float).raw_decode(source)

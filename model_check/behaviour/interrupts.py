@@ -1,5 +1,6 @@
-"""Knows when an interrupt comes too late:
-the last search of a command has ended, and its result is being reported.
+"""Knows when an interrupt comes too late.
+
+It is too late once a command's last search has ended, and the result is being reported.
 """
 
 from __future__ import annotations

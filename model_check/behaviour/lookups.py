@@ -1,5 +1,4 @@
-"""Rewrites the spec's methods so that they look up members of large sets by their fields instead of
-searching.
+"""Rewrites a spec's methods to look up members of large sets by their fields, without a search.
 
 `any(m.ballot == b and ... for m in self.promises)` is false for every member with another ballot.
 So a run visits only `self.promises.where(("ballot",), b)`. The cost of a step then depends on the
@@ -53,8 +52,9 @@ class _Lookups(ast.NodeTransformer):
         self.sets, self.methods, self.count = sets, methods, 0
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
-        """Rewrite `any(...)` and `all(...)`:
-        skip members that cannot change the result because of the first comparisons.
+        """Rewrite `any(...)` and `all(...)` to skip members that cannot change the result.
+
+        The first comparisons of the test say which members these are.
         """
         self.generic_visit(node)
         match node:
@@ -93,8 +93,10 @@ class _Lookups(ast.NodeTransformer):
     def _compared(
         self, test: ast.expr, wanted: bool, member: str, name: Callable[[str], str | None]
     ) -> Iterator[tuple[str, str] | None]:
-        """The parts of a test in order:
-        a field with the name of the value that it must have, or None for any other part.
+        """The parts of a test, in order.
+
+        A comparison gives a field, and the name of the value that it must have. Any other part
+        gives None.
 
         Args:
             test: The test, or a part of it.

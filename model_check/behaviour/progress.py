@@ -92,8 +92,9 @@ def doing(task: str) -> Iterator[None]:
 def live(
     out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
 ) -> Iterator[Callable[[T], None]]:
-    """Show the progress of the body after the first second:
-    its present task, else its latest figures, else `task`.
+    """Show the progress of the body, after its first second.
+
+    The line shows its present task, or else its latest figures, or else `task`.
     """
     latest: list[T] = []
     outer = len(_tasks) + 1

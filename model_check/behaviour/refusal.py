@@ -1,5 +1,6 @@
-"""Explains why a given step is not enabled:
-the part of the guard that fails, and the values that make it false.
+"""Explains why a given step is not enabled.
+
+It finds the part of the guard that fails, and the values that make it false.
 """
 
 from __future__ import annotations
@@ -68,8 +69,7 @@ class Refusal:
 
 
 def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | None:
-    """The refusal of a step with an argument outside its parameter's domain;
-    None if all arguments are within their domains.
+    """The refusal of a step that has an argument outside its parameter's domain, or None.
 
     Raises TypeError if an argument has another type than its parameter.
     """
@@ -95,9 +95,7 @@ def invalid_argument(protocol: Protocol, state: State, step: Step) -> Refusal | 
 def _outside(
     protocol: Protocol, state: State, binder: ir.Binder, chosen: dict[str, Any]
 ) -> tuple[str, tuple[tuple[str, str], ...]] | None:
-    """The condition that an argument violates by lying outside its parameter's domain,
-    with the values that show it.
-    """
+    """The condition that an argument outside its domain violates, and the values that show it."""
     value = chosen[binder.name]
     match binder.domain:
         case ir.SetDomain(set=ir.Read(variable=variable, keys=keys)):
@@ -175,8 +173,9 @@ def _failure(protocol: Protocol, state: State, step: Step) -> NotEnabled:
 
 
 def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> Refusal:
-    """Why none of several steps of one action is enabled:
-    the refusal of the step that passes the most guards.
+    """Why none of several steps of one action is enabled.
+
+    The answer is the refusal of the step that passes the most guards.
 
     Raises ValueError if a step is enabled.
     """
@@ -192,8 +191,9 @@ def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnab
 
 
 def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:
-    """Why a completed step had only a smaller effect:
-    helpers over all of its parameters that were false, each with the reason.
+    """Why a completed step had only a smaller effect.
+
+    Returns the helpers that take all of its parameters and were false, each with the reason.
 
     Args:
         protocol: The protocol.

@@ -1,5 +1,4 @@
-"""Notes on a counterexample found without a safety rule:
-the steps that the rule would have forbidden or changed.
+"""Finds the steps of a counterexample that a removed rule would have forbidden or changed.
 
 Each step is taken again, from the same state, with all rules in force.
 """
@@ -23,8 +22,9 @@ _MOST = 2
 
 
 def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
-    """For each step that a removed rule would have forbidden or changed:
-    what would have happened, and why. Keys are step numbers.
+    """A note on each step that a removed rule would have forbidden or changed, by step number.
+
+    The note says what would have happened, and why.
     """
     if not protocol.without:
         return {}
@@ -52,8 +52,9 @@ def _note(whole: Protocol, before: State, step: Step, after: State, allowed: Sta
 
 
 def _since(step: Step, reason: Refusal) -> str:
-    """Why the rule has this effect:
-    the condition that is false, if a helper has it in words, and its values.
+    """Why the rule has this effect.
+
+    The text gives the values of the false condition, and its words if a helper has them.
     """
     denied, found = false_values(step, reason)
     values = f" ({', '.join(f'{name} = {value}' for name, value in found)})" if found else ""
@@ -61,8 +62,9 @@ def _since(step: Step, reason: Refusal) -> str:
 
 
 def false_values(step: Step, reason: Refusal) -> tuple[str, list[tuple[str, str]]]:
-    """The condition that forbids a step:
-    in words, if a helper has it so, and the values that make it false.
+    """The condition that forbids a step, in words, and the values that make it false.
+
+    The words are empty unless a helper has them.
 
     `self.voted_for[n]` is shown as `voted_for[n1]`, because the step's arguments are known.
     """

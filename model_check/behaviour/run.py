@@ -42,8 +42,7 @@ _LARGE_SET = 200
 
 
 class Run:
-    """A behaviour of a protocol, built step by step:
-    the present state, and the steps that led to it.
+    """A behaviour that is built step by step: the present state, and the steps that led to it.
 
     Arguments and values are those of the spec language. Ordered sorts are never enumerated, so
     scopes may be huge.
@@ -169,9 +168,7 @@ class Run:
         self._state = None
 
     def _take_over(self, before: dict[str, Any]) -> None:
-        """If a step has replaced a variable's whole value, copy the new value into the one that
-        changes in place.
-        """
+        """Copy each value that a step replaced as a whole into the one that changes in place."""
         for name, held in before.items():
             value = self._held[name]
             if value is held:
@@ -231,8 +228,9 @@ class Run:
         return frozen(held[keys[0] if len(keys) == 1 else keys] if keys else held)
 
     def peek(self, variable: str, *keys: Any) -> Any:
-        """Like `value`, but without a copy:
-        a sequence is a list of its entries, and a set is a Python set.
+        """Like `value`, but without a copy.
+
+        A sequence is a list of its entries, and a set is a Python set.
 
         Only read the result, and only before the next step.
         """
@@ -316,9 +314,7 @@ class Run:
                 undo(self._held, change)
 
     def touched(self, mark: int) -> set[tuple[str, tuple[Any, ...]]]:
-        """The variables and entries of map variables that the steps since a mark have changed,
-        as `(variable, keys)`.
-        """
+        """The variables and map entries that have changed since a mark, as `(variable, keys)`."""
         found = set()
         for name, key, before in self._journal[mark:]:
             if name and key is not WHOLE and isinstance(self._held[name], Cells):
@@ -328,15 +324,14 @@ class Run:
         return found
 
     def added(self, mark: int) -> list[tuple[str, tuple[Any, ...], Any]]:
-        """The members that were added to set variables since a mark and are still there, in order,
-        as `(variable, keys, member)`.
+        """The members that set variables have gained since a mark, and still have.
+
+        They come in order, as `(variable, keys, member)`.
         """
         return self._members(mark, (ADDED,))
 
     def put(self, mark: int) -> list[tuple[str, tuple[Any, ...], Any]]:
-        """Like `added`, and also the members that a step added although the set already
-        had them.
-        """
+        """Like `added`, but also with members that the set already had when a step added them."""
         return self._members(mark, (ADDED, FOUND))
 
     def _members(self, mark: int, kinds: tuple[int, ...]) -> list[tuple[str, tuple[Any, ...], Any]]:
@@ -374,8 +369,9 @@ class _Subsets:
 
 
 def _domain(domain: ir.Domain) -> tuple[type, int, Container[Any] | None]:
-    """The class of a parameter's values,
-    with the size of its sort or the collection of all its values. None for a set variable.
+    """The class of a parameter's values, with its sort's size or the collection of all values.
+
+    The collection is None for a set variable.
     """
     match domain:
         case ir.SortDomain(type=SortType(cls=cls)):

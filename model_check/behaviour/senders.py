@@ -1,6 +1,4 @@
-"""Follows the messages in channels through a trace:
-which step sent the message that a step receives?
-"""
+"""Finds the step of a trace that sent each message which a step receives from a channel."""
 
 from __future__ import annotations
 

@@ -159,9 +159,7 @@ def _relative_levels(path: Path) -> int:
 
 
 def _package_root(path: Path, levels: int) -> Path | None:
-    """The outermost folder of the package around a file,
-    as far as dots or `__init__.py` show one.
-    """
+    """The outermost folder of a file's package, as far as dots or `__init__.py` show one."""
     root = None
     for level, folder in enumerate(path.parents):
         if level >= levels and not (folder / "__init__.py").is_file():

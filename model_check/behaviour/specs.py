@@ -71,9 +71,7 @@ def file_of(reference: str) -> Path:
 
 
 def _located(reference: str) -> tuple[Path | str, str]:
-    """The user's file or the name of the shipped module,
-    and the name of the class if SPEC has one.
-    """
+    """The user's file or the shipped module's name, and the class's name if SPEC has one."""
     path, _, name = (
         reference.rpartition(":")
         if ":" in reference and not reference.endswith(".py")
@@ -142,9 +140,7 @@ def _load(path: Path) -> Any:
 
 
 def _taken_name(error: BaseException) -> str:
-    """Advice if an import has gone to a package of Ionian,
-    and not to the user's folder of that name.
-    """
+    """Advice if an import has found Ionian's package in place of the user's folder."""
     package = (error.name or "").partition(".")[0] if isinstance(error, ImportError) else ""
     if package not in OWN_PACKAGES:
         return ""

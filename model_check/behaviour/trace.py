@@ -21,8 +21,9 @@ from spec.quorums import majorities
 
 @dataclass(frozen=True)
 class Origin:
-    """All that is needed to build a trace's protocol again:
-    `spec` as on the command line, scope, rules removed, quorums.
+    """All that is needed to build a trace's protocol again.
+
+    `spec` is written as on the command line, and `without` names the removed rules.
     """
 
     spec: str
@@ -137,8 +138,9 @@ def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> st
 
 
 def spec_reference(cls: type[Protocol]) -> str:
-    """The name of a protocol on the command line:
-    `replicated-log` for a shipped one, `path/to/file.py:Class` for others.
+    """The name of a protocol on the command line.
+
+    A shipped one has a name like `replicated-log`. Others are `path/to/file.py:Class`.
     """
     if cls.__module__.startswith("spec."):
         return cls.__module__.split(".")[1].replace("_", "-")
@@ -151,9 +153,7 @@ def spec_reference(cls: type[Protocol]) -> str:
 
 
 def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:
-    """The quorum systems that are not majorities, with the members of each quorum:
-    `explicit:1/2,3`.
-    """
+    """The quorum systems other than majorities, with their members: `explicit:1/2,3`."""
     found = []
     for name, system in sorted(protocol.quorum_systems.items()):
         size = protocol.scope.sizes[name]

@@ -1,5 +1,6 @@
-"""The parts that all engines' results share:
-verdicts, exit statuses, JSON, and counterexamples confirmed by CPython.
+"""What the results of all engines share.
+
+These are verdicts, exit statuses, JSON, and counterexamples that CPython has confirmed.
 """
 
 from __future__ import annotations
@@ -81,8 +82,9 @@ class EngineError(InternalError):
 
 @dataclass(frozen=True)
 class Bounds:
-    """The bounds of a search, apart from the scope: constraints, depth limit, and its start
-    (empty for the initial states).
+    """The bounds of a search, apart from the scope: constraints, a depth limit and a start.
+
+    An empty start means the initial states.
     """
 
     constraints: tuple[str, ...] = ()
@@ -197,8 +199,10 @@ class EngineResult(Judged):
 
 
 def as_json(value: Any) -> Any:
-    """A result, or a part of it, as JSON values:
-    dataclasses by their fields, states and arguments as in ITF, but with plain numbers.
+    """A result, or a part of it, as JSON values.
+
+    Dataclasses are written by their fields. States and arguments are as in ITF, but with plain
+    numbers.
     """
     match value:
         case State():

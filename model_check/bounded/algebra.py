@@ -370,9 +370,7 @@ class Algebra:
     def moved(
         self, value: Entries, by: Sequence[tuple[Literal, int]], length: dict[int, Literal]
     ) -> Entries:
-        """The entries of a sequence, each so many positions further to the front,
-        with a new length.
-        """
+        """A sequence with its entries moved towards the front, and with a new length."""
         places = range(1, len(value.entries) + 1)
         held = [
             self._perhaps(

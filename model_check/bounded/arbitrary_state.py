@@ -1,5 +1,6 @@
-"""Arbitrary well-typed states, reachable or not:
-fresh variables, and the conditions under which they stand for values.
+"""Arbitrary well-typed states, reachable or not.
+
+Such a state consists of fresh variables, and the conditions under which they stand for values.
 """
 
 from __future__ import annotations

@@ -145,8 +145,9 @@ def bmc(
     timeout: float | None = None,
     progress: Callable[[int, float], None] | None = None,
 ) -> BmcResult:
-    """Look for a violation within `depth` steps:
-    `bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)), 12)`.
+    """Look for a violation within `depth` steps.
+
+    An example is `bmc(Paxos(Scope(acceptor=3, ballot=2, value=2)), 12)`.
 
     `timeout` is in seconds. `start` begins at the last state of a trace instead of the initial
     states. `progress` is called with each depth that is finished and the seconds so far. Raises
@@ -307,8 +308,9 @@ class _Search:
         return self.solver.check(condition).verdict == "unsat"
 
     def _step(self) -> None:
-        """Take one more step, from a state that satisfies the constraints;
-        the step before it has changed something.
+        """Take one more step, from a state that satisfies the constraints.
+
+        The step before it must have changed something.
         """
         run = self.unrolling
         if run.moves:

@@ -98,8 +98,9 @@ class Circuit:
     def below(
         self, roots: Iterable[Literal], known: set[int]
     ) -> Iterator[tuple[int, tuple[int, ...]]]:
-        """The gates and variables below some literals that are not in `known` yet;
-        it adds them there. A variable's definition is empty.
+        """The gates and variables below some literals that are not in `known` yet.
+
+        They are added to `known`. A variable's definition is empty.
         """
         stack = [abs(x) for x in roots]
         while stack:

@@ -87,16 +87,15 @@ class InductionSteps(Unrolling):
             self.conditions.append(-self.encoder.same(a, b))
 
     def _assume(self) -> None:
-        """Require that the invariants hold in the last state,
-        and the action properties in the step to it.
-        """
+        """Assume the invariants in the last state, and the action properties in the step to it."""
         for prop in self.assumed:
             if not prop.on_step or self.moves:
                 self.conditions += self.value(prop)
 
     def failing(self, prop: ir.Property) -> Literal:
-        """The condition that the last state, or step, violates a property,
-        and that every expression has a value.
+        """The condition that the last state, or step, violates a property.
+
+        It also requires that every expression has a value.
         """
         holds, defined = self.value(prop)
         return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
@@ -120,8 +119,10 @@ class InductionSteps(Unrolling):
     # --- decoding the solver's answer
 
     def smaller(self, solver: Solver, failing: Literal, answer: Answer) -> Answer:
-        """A model with a small first state:
-        no single member of a set, and no single value of an `Option`, can be removed from it.
+        """A model with a small first state.
+
+        No single member of a set, and no single value of an `Option`, can be removed from that
+        state.
         """
         there = [x for value in self.states[0].values() for x in _presence(value)]
         for literal in there:
@@ -162,8 +163,9 @@ class InductionSteps(Unrolling):
         )
 
     def _without_value(self, states: Sequence[State], steps: Sequence[Step]) -> str:
-        """CPython's message for the expression without a value in the last step,
-        or in a property after it.
+        """CPython's message for an expression without a value.
+
+        The expression is in the last step, or in a property after it.
         """
         protocol = self.protocol
         try:
@@ -179,8 +181,9 @@ class InductionSteps(Unrolling):
         )
 
     def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
-        """The condition that the last step,
-        or one of some properties after it, evaluates an expression without a value.
+        """The condition that an expression without a value is evaluated.
+
+        It covers the last step, and the given properties after it.
         """
         late = [
             self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties

@@ -1,5 +1,6 @@
-"""Expressions of a spec as circuits over a finite state:
-they compute what CPython would compute, for all states at once.
+"""The expressions of a spec as circuits over a finite state.
+
+They compute what CPython would compute, for all states at once.
 
 Evaluation is as lazy as CPython's. An expression that has no value counts only on the *path* on
 which CPython would evaluate it. Sums and sequences are capped (`spec/language/edge`).
@@ -53,9 +54,7 @@ OPERATIONS: dict[str, Callable[[int, int], int]] = {
 
 
 class Evaluator:
-    """Evaluates expressions in one context:
-    the state, the state after it, local names, and the path.
-    """
+    """Evaluates expressions in one context: a state, its successor, local names and a path."""
 
     def __init__(self, algebra: Algebra, now: Variables, after: Variables | None = None) -> None:
         self.algebra, self.circuit, self.domains = algebra, algebra.circuit, algebra.domains

@@ -1,5 +1,4 @@
-"""Induction over a finite scope:
-does every step from a state that satisfies all invariants lead to another such state?
+"""Checks by induction, at a finite scope, that every step preserves all invariants together.
 
 The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step
 from a state that satisfies all invariants to a state that does not. With k > 1, it is k steps
@@ -138,8 +137,9 @@ def induct(
     max_memory: int = 10**9,
     progress: Callable[[str, str], None] = lambda *_: None,
 ) -> InductionResult:
-    """Try to show the invariants of a protocol by k-induction at its scope:
-    `induct(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
+    """Try to show the invariants of a protocol by k-induction at its scope.
+
+    An example is `induct(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
     All invariants and lemmas are assumed in the states before the last step. The goals are each of
     them, each action property, and that every expression has a value. Raises IonianError for

@@ -1,5 +1,6 @@
-"""A refinement mapping at a scope as circuits:
-is a step, seen through the mapping, a step of the abstract protocol?
+"""A refinement mapping at a scope, as circuits.
+
+They ask whether a step, seen through the mapping, is a step of the abstract protocol.
 
 The answer is no if every abstract action, with all possible arguments, leads to another state. So
 all combinations are written out, and the solver has nothing to choose.

@@ -1,5 +1,6 @@
-"""Initial states and steps of a protocol as circuits:
-the state after a step is a function of the state before and of choices.
+"""The initial states and the steps of a protocol, as circuits.
+
+The state after a step is a function of the state before it, and of choices.
 
 The choices are fresh variables: one literal for each action, and one for each possible element of a
 parameter. A step takes exactly one action. Actions share the choices of parameters with the same
@@ -156,8 +157,9 @@ class Executor(Evaluator):
 
 @dataclass
 class Choice:
-    """A fresh choice for a parameter:
-    a literal for each possible element, at most one of them true, and the chosen element.
+    """A fresh choice for a parameter, and the chosen element.
+
+    Each possible element has a literal, and at most one of these is true.
     """
 
     made: list[Literal]
@@ -166,8 +168,9 @@ class Choice:
 
 @dataclass
 class Start:
-    """The initial states, the arguments of init with their types,
-    and the conditions for valid choices (`valid`).
+    """The initial states, with the typed arguments of init.
+
+    `valid` has the conditions for valid choices.
     """
 
     state: Variables
@@ -177,8 +180,9 @@ class Start:
 
 @dataclass
 class Taken:
-    """An action within a step: the literal that is true if the step takes it, its arguments,
-    and its condition.
+    """An action within a step, with its arguments and its condition.
+
+    `literal` is true if the step takes this action.
     """
 
     action: ir.Action

@@ -17,9 +17,7 @@ from spec.quorums import symmetric
 
 
 class Precedence:
-    """The elements used so far, for each unordered sort whose quorum system does not tell them
-    apart.
-    """
+    """The elements used so far, for each unordered sort whose quorums treat them all alike."""
 
     def __init__(self, encoder: Encoder) -> None:
         self.encoder, self.circuit = encoder, encoder.circuit

@@ -36,9 +36,7 @@ class Unrolling:
 
     # A property of steps reads the last two states: `states[-1 - on_step:]`.
     def value(self, prop: ir.Property) -> tuple[Literal, Literal]:
-        """Whether a property is true in the last state (or of the step to it),
-        and whether it has a value.
-        """
+        """Whether a property is true in the last state or step, and whether it has a value."""
         holds, undefined = self.encoder.holds(prop, *self.states[-1 - prop.on_step :])
         return holds, -undefined
 

@@ -105,8 +105,9 @@ class Slots:
 
 @dataclass(frozen=True, slots=True)
 class Entries:
-    """A sequence or window: the position before the first entry, the position of the last one,
-    and the entries at positions 1..N.
+    """A sequence or a window, with its entries at positions 1..N.
+
+    `after` is the position before the first entry, and `last` is the position of the last one.
     """
 
     after: Element

@@ -1,5 +1,7 @@
-"""The cache on disk: one file for each compiled function, and for each spec's tables of dead
-messages. If the disk cannot be written, nothing is kept.
+"""The cache on disk.
+
+Each compiled function has one file, and so have each spec's tables of dead messages. If the disk
+cannot be written, nothing is kept.
 
 A file begins with a digest of the code and its description. A damaged or half-written file does not
 match it, and is made again.

@@ -1,5 +1,6 @@
-"""Gives each free choice in a counterexample a value of its own: two client requests write v1 and
-v2, not v1 twice.
+"""Gives each free choice in a counterexample a value of its own.
+
+Two client requests then write v1 and v2, not v1 twice.
 
 A search needs fewer states with a single value. But then a run that loses a write shows the same
 value before and after. So the run is repeated with more values: each step does the same as before,
@@ -45,8 +46,9 @@ def with_distinct_values(
 
 
 def _single_values(protocol: Protocol) -> dict[str, SortType]:
-    """The sorts with one element in this scope that are only data: no variable has an entry for
-    each element, and they form no quorums.
+    """The sorts that have one element in this scope, and are only data.
+
+    No variable has an entry for each element of such a sort, and it forms no quorums.
     """
     others = {
         key.name for variable in protocol.ir.variables for key in variable.keys

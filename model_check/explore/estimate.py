@@ -25,8 +25,9 @@ _LARGEST = 1e18
 
 
 def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, int] | None:
-    """The least and the greatest number of states to expect, in all or up to a depth; None if it is
-    too early to say.
+    """The least and the greatest number of states to expect, in all or up to a depth.
+
+    Returns None if it is too early to say.
     """
     if len(levels) < _FEWEST_LEVELS or 0 in levels:
         return None

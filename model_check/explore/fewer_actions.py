@@ -1,5 +1,4 @@
-"""Searches with only some actions of a protocol, and turns what it finds into a short run of the
-whole.
+"""Searches with only some actions, and turns what it finds into a short run of the whole spec.
 
 Each run with fewer actions is a run of the whole protocol. So a violation counts, but "holds"
 says nothing about the whole.

@@ -52,9 +52,7 @@ _LOOK_EVERY = 256
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Node:
-    """A state that was found, the node before it, and the position of the step among that node's
-    successors.
-    """
+    """A state that was found, its parent, and its position among the parent's successors."""
 
     state: State
     parent: _Node | None
@@ -75,9 +73,7 @@ Permutation = Mapping[Sort, Sort]
 
 
 def permute(value: Any, mapping: Permutation) -> Any:
-    """A value (or state) in which the elements of unordered sorts are replaced according to the
-    mapping.
-    """
+    """A value or a state, with the elements of unordered sorts replaced as the mapping says."""
     match value:
         case Sort():
             return mapping.get(value, value)
@@ -190,8 +186,9 @@ class Checks:
     def witness(
         self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
     ) -> None:
-        """Note the depth of the witnesses that a state (or the step to `after`) shows for the first
-        time, or sooner than before.
+        """Note the depth of each witness that a state, or the step to `after`, shows.
+
+        Only the least depth of a witness is kept.
         """
         for witness in self.witnesses:
             known = reached[witness.name]
@@ -260,8 +257,9 @@ class _Search:
         """Whether a step of the present state would leave the scope."""
 
     def known(self, state: State) -> State | None:
-        """The state already seen that equals this one, or with symmetry is a permutation of it;
-        None if the state is new.
+        """The state already seen that equals this one, or None if this one is new.
+
+        With symmetry, a permutation counts as equal.
         """
         if state in self.seen:
             return state
@@ -353,9 +351,7 @@ class _Search:
                 self.outcome.left_scope.add(step.action)
 
     def ends(self, node: _Node) -> None:
-        """Count or report a state without steps, unless the spec says that the protocol may end
-        there.
-        """
+        """Count or report a state without steps, unless the spec may end there."""
         if not self.options.deadlock or may_end(self.protocol, node.state):
             return
         if self.leaves_scope and not is_deadlock(self.protocol, node.state):

@@ -43,9 +43,7 @@ class Ladder:
             raise spec.ir.place.error(f"`scope_ladder` of {spec.ir.name}: {error}") from None
 
     def includes(self, scope: Scope, other: Scope) -> bool:
-        """Whether a scope has each sort at least as large as another one, and the
-        same constants.
-        """
+        """Whether a scope has no smaller sort than another scope, and the same constants."""
         constants = {name for name, _ in self.spec.ir.constants}
         for name, size in other.sizes.items():
             own = scope.sizes.get(name, 0)

@@ -27,8 +27,9 @@ def _process(number: int) -> psutil.Process:
 
 
 def limit_of(max_memory: int | None) -> int:
-    """The most memory that this process may hold, in bytes: `max_memory`, or four fifths of what
-    the machine or the container has.
+    """The most memory that this process may hold, in bytes.
+
+    Without `max_memory`, it is four fifths of what the machine or the container has.
     """
     return max_memory or int(min([psutil.virtual_memory().total, *_container_limits()]) * _SHARE)
 

@@ -1,5 +1,4 @@
-"""Random walks: how steps are chosen, the same in both engines, and the interpreter's
-implementation.
+"""The interpreter's random walks, and the way in which both engines choose their steps.
 
 1. A walk begins at an initial state, chosen uniformly from `Protocol.initial_states()`. This state
    is checked.
@@ -49,8 +48,9 @@ _MASK = (1 << 64) - 1
 
 
 class Draws:
-    """The splitmix64 generator (Steele, Lea and Flood, *Fast splittable pseudorandom number
-    generators*, OOPSLA 2014).
+    """The splitmix64 generator.
+
+    See Steele, Lea and Flood, *Fast splittable pseudorandom number generators*, OOPSLA 2014.
     """
 
     def __init__(self, seed: int) -> None:
@@ -73,8 +73,9 @@ class Draws:
 
 @dataclass(frozen=True)
 class Task:
-    """The task of random walks: the seed, the number of walks, and the greatest number of steps in
-    each. `properties` is as in `Options`.
+    """The task of random walks: a seed, the number of walks, and the most steps in each.
+
+    `properties` is as in `Options`.
     """
 
     seed: int = 0

@@ -1,5 +1,6 @@
-"""Checks refinement on every transition: each step of a protocol must be a step of the abstract
-one, or a stutter.
+"""Checks refinement on every transition.
+
+Each step of a protocol must be a step of the abstract one, or a stutter.
 """
 
 from __future__ import annotations
@@ -105,8 +106,9 @@ def _is_copy(one: type[Protocol], other: type[Protocol]) -> bool:
 
 
 def refused_images(protocol: Protocol, mapping: str, trace: Trace) -> tuple[State, ...]:
-    """The abstract states before and after a trace's last step, or that of its initial state if it
-    has no step.
+    """The abstract states before and after a trace's last step.
+
+    A trace without steps gives the image of its initial state.
 
     Empty if the abstract protocol allows the step.
     """
@@ -133,8 +135,9 @@ def refine(
     on: str | None = None,
     progress: Callable[[Progress], None] | None = None,
 ) -> RefinementResult:
-    """Explore a protocol at its scope and check every step against the abstract protocol:
-    `refine(Paxos(scope), Voting)`.
+    """Explore a protocol at its scope, and check every step against the abstract protocol.
+
+    An example is `refine(Paxos(scope), Voting)`.
     """
     protocol, cover = searchable(protocol), cover or boxes
     mapping = mapping_to(type(protocol), abstract)

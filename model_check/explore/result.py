@@ -100,8 +100,9 @@ class Result(EngineResult, Outcome, Shown):
 
     @property
     def collision_chance(self) -> float:
-        """The probability of a fingerprint collision, which can hide a state; 0 if states were
-        compared in full.
+        """The probability of a fingerprint collision, which can hide a state.
+
+        It is 0 if states were compared in full.
         """
         return (
             0.0

@@ -1,5 +1,4 @@
-"""Removes each safety rule of a protocol in turn: which property then fails, and after how many
-steps?
+"""Removes each safety rule in turn, to find which property then fails, and after how many steps.
 
 For a shipped spec, `spec/rules/` names a search for each rule. CPython replays each violation step
 by step.

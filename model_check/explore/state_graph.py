@@ -1,5 +1,6 @@
-"""The reachable states as a networkx graph, for analysis in Python. networkx also draws it, and
-writes it for other programs.
+"""The reachable states as a networkx graph, for analysis in Python.
+
+networkx also draws the graph, and writes it for other programs.
 """
 
 from __future__ import annotations

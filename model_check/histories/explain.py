@@ -1,5 +1,6 @@
-"""Finds the first response that makes a history non-linearizable,
-and the orders in which its operation cannot be placed.
+"""Finds the first response that makes a history non-linearizable.
+
+It also finds the orders in which the operation of this response cannot be placed.
 """
 
 from __future__ import annotations

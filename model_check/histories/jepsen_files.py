@@ -61,8 +61,9 @@ class Event:
 
 
 def logged_events(file: InputFile) -> Iterator[Event]:
-    """The lines `PROCESS :TYPE :FUNCTION VALUE`, with any prefix,
-    and perhaps an error at the end.
+    """The events in lines of the form `PROCESS :TYPE :FUNCTION VALUE`.
+
+    A line may have any prefix, and an error at its end.
     """
     has_any = False
     for line, text in file:

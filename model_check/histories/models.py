@@ -1,5 +1,6 @@
-"""The sequential objects with which a history is compared:
-a register with compare-and-set, and a key-value store.
+"""The sequential objects with which a history is compared.
+
+They are a register with compare-and-set, and a key-value store.
 
 A model is a deterministic automaton for one key. Keys are independent objects, and a history is
 linearizable if and only if its part for each object is (Herlihy and Wing, *Linearizability: A
@@ -66,14 +67,13 @@ class Model(ABC):
 
     @abstractmethod
     def apply(self, state: Value, operation: Operation) -> Next:
-        """The value after an operation, or REFUSED if the operation cannot have returned its
-        result. An unknown result fits any value.
+        """The value after an operation, or REFUSED if it cannot have returned its result.
+
+        An unknown result fits any value.
         """
 
     def only_observes(self, operation: Operation) -> bool:
-        """Whether a finished operation leaves the value unchanged in every state that fits its
-        result.
-        """
+        """Whether a finished operation changes none of the values that fit its result."""
         return operation.function == self.read
 
     def overwrites(self, operation: Operation) -> bool:
@@ -82,8 +82,9 @@ class Model(ABC):
 
     @abstractmethod
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A test for values: can some operation distinguish this value,
-        or a value that it creates from it, from others?
+        """A test of whether some operation can tell a value from others.
+
+        A value also passes if this holds for a value that an operation creates from it.
 
         The search treats all other values as one state, because every operation rejects, overwrites
         and keeps them alike.
@@ -91,13 +92,12 @@ class Model(ABC):
 
     @abstractmethod
     def required(self, operation: Operation) -> tuple[Value, ...]:
-        """The value that must be present for a finished operation to return its result,
-        if there is only one.
-        """
+        """The value that a finished operation needs for its result, if only one value fits."""
 
     def rules_out(self, operation: Operation) -> bool:
-        """Whether a finished operation fits several values but not all,
-        so that it only shows which value was absent.
+        """Whether a finished operation fits several values, but not all.
+
+        Such an operation shows only which value was absent.
         """
         return False
 
@@ -107,14 +107,10 @@ class Model(ABC):
 
     @abstractmethod
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """All values that a key may have had before its operations,
-        if one of them can have observed that value.
-        """
+        """The values that a key may have begun with, and that an operation can have observed."""
 
     def fault(self, operation: Operation) -> str | None:
-        """What is wrong with an operation that does not belong to this model;
-        None if nothing is.
-        """
+        """Why an operation does not belong to this model, or None if it does."""
         arity = self.functions.get(operation.function)
         if arity is None:
             instead = self.other_names.get(operation.function.lower())
@@ -179,9 +175,7 @@ class Register(Model):
         return new if state == expected else state
 
     def only_observes(self, operation: Operation) -> bool:
-        """True for a read, for a cas that did not swap,
-        and for a cas that swapped a value for itself.
-        """
+        """True for a read, and for a cas that did not swap or swapped a value for itself."""
         if operation.function == "cas":
             return operation.result is False or operation.arguments[0] == operation.arguments[1]
         return operation.function == "read"
@@ -281,9 +275,7 @@ class KeyValue(Model):
         return text if operation.function == "put" else f"{state}{text}"
 
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A text can be observed, directly or after appends,
-        if a result of some get begins with it.
-        """
+        """A text can be observed, directly or after appends, if a get's result begins with it."""
         seen = sorted(
             {str(operation.result) for operation in operations if operation.function == "get"}
         )
@@ -325,8 +317,9 @@ class KeyValue(Model):
         return sources_of
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """The beginnings of the texts that the first gets returned:
-        the rest was appended before them.
+        """The beginnings of the texts that the first gets returned.
+
+        The rest of each text was appended before the get.
 
         The get that observes the first value comes before all others, and before all puts.
         """

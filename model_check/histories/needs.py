@@ -1,5 +1,6 @@
-"""Finds updates that finished operations still need:
-the only one that can create an observed value.
+"""Finds the updates that finished operations still need.
+
+An update is needed if no other one can create an observed value.
 
 If clients write distinct values, an observed value has one source. This is an update that exists
 once, and that creates the value from any predecessor or from one only. The same may hold for this
@@ -44,9 +45,7 @@ class Needs:
     def __init__(
         self, operations: Sequence[Operation], numbers: Sequence[int], model: Model
     ) -> None:
-        """`numbers` are the numbers of the operations, in the order in which they
-        become possible.
-        """
+        """`numbers` numbers the operations in the order in which they become possible."""
         self.home: dict[Update, Value] = {}
         self.last: dict[Update, int] = {}
         self.first: dict[Value, Update] = {}

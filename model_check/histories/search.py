@@ -63,8 +63,9 @@ class _Option(NamedTuple):
 
 @dataclass(slots=True)
 class _Frame:
-    """A configuration on the path to the present one:
-    its state, the operation placed there, and the remaining options.
+    """A configuration on the path to the present one.
+
+    It has its state, the operation placed there, and the remaining options.
     """
 
     low: int
@@ -77,8 +78,9 @@ class _Frame:
 
 @dataclass(frozen=True)
 class Stuck:
-    """How far the search got: the first `returns` operations to return were placed,
-    and never one more.
+    """How far the search got.
+
+    It placed the first `returns` operations to return, and never one more.
 
     Each of `orders` places all of these, and perhaps some others. Then no operation can come next.
     The orders end in different states. Only some of them are kept.
@@ -100,8 +102,10 @@ class Search:
     def __init__(
         self, operations: Sequence[Operation], model: Model, *, ahead: bool = True
     ) -> None:
-        """`ahead=False` disables the reductions that look ahead in the history,
-        so that the search ends no earlier than necessary.
+        """Prepare the search for an order of some operations.
+
+        `ahead=False` disables the reductions that look ahead in the history, so that the search
+        ends no earlier than necessary.
         """
         happened = [
             o
@@ -138,8 +142,9 @@ class Search:
         self._dead_ends: dict[int, list[int]] = {}
 
     def _prepare_states(self) -> None:
-        """Number the states, and give equal operations one kind,
-        so that each step is computed once for each state and kind.
+        """Number the states, and give equal operations one kind.
+
+        Each step is then computed once for each state and kind.
         """
         kinds: dict[tuple[object, ...], int] = {}
         self._kind = [
@@ -233,8 +238,9 @@ class Search:
         return [self.operations[frame.placed] for frame in stack]
 
     def _state_without(self, stack: list[_Frame]) -> int | None:
-        """The state before the last placed operation if that one is unknown:
-        it might as well not have happened.
+        """The state before the last placed operation, if its outcome is unknown.
+
+        Such an operation might as well not have happened.
         """
         return stack[-1].state if stack and self._is_unknown[stack[-1].placed] else None
 
@@ -278,9 +284,7 @@ class Search:
         return options
 
     def _is_fatal(self, option: _Option, state: int, low: int, window: int) -> bool:
-        """Whether an operation, placed now, makes a value impossible that a finished operation
-        still needs.
-        """
+        """Whether placing an operation now rules out a value that a finished one still needs."""
         needs, operation = self._needs, option.operation
         update, before, after = (
             self._updates[operation],
@@ -308,9 +312,7 @@ class Search:
         return False
 
     def _note_dead_end(self, state: int, stack: list[_Frame]) -> None:
-        """Store the path to a configuration without a next operation,
-        if no other path got further.
-        """
+        """Store the path to a configuration with no next operation, unless another got further."""
         reached = self._urgency[self._returns.next[self._end]]
         if reached > self._furthest:
             self._furthest = reached

@@ -94,8 +94,9 @@ class Definedness:
     def _in_turn(
         self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool
     ) -> z3.BoolRef:
-        """Operands in order: each is evaluated only if all before it were true (`going_on`), or all
-        were false.
+        """The claim that one of some operands has no value when its turn comes.
+
+        Each is evaluated only if all before it had the truth value `going_on`.
         """
         parts, before = [], list[z3.BoolRef]()
         for operand in operands:
@@ -161,8 +162,9 @@ class Definedness:
 
 
 class WatchedSteps(Steps):
-    """The paths through an action, with a claim for each statement on them: the statement evaluates
-    an expression without a value.
+    """The paths through an action, with a claim for each statement on them.
+
+    The claim is that the statement evaluates an expression without a value.
     """
 
     trusts_history = False

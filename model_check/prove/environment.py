@@ -1,5 +1,6 @@
-"""The environment of formulas: the meaning of names in a state, known facts about constants, and
-names for terms.
+"""The environment of formulas.
+
+It holds the meaning of names in a state, known facts about constants, and names for terms.
 """
 
 from __future__ import annotations
@@ -40,9 +41,7 @@ class Lookup:
 
 @dataclass(frozen=True)
 class Frame:
-    """The meaning of names in an expression: local names, the state, and the state after
-    the step.
-    """
+    """What the names in an expression mean: locals, the state, and the state after the step."""
 
     names: Mapping[str, Value | Later | Lookup]
     state: State

@@ -1,5 +1,6 @@
-"""Elements that exist because a sort is finite: `min` and `max` of many values, and neighbours in a
-ring.
+"""Elements that exist because a sort is finite.
+
+These are the `min` and `max` of many values, and neighbours in a ring.
 
 Each gets a name, and a fact that only this element satisfies. So no query needs a number.
 """
@@ -62,9 +63,7 @@ def wraps_in_ring(
 
 
 def is_of_a_sort(node: object) -> bool:
-    """Whether a node is `min` or `max` of many elements of an ordered sort, not of
-    plain numbers.
-    """
+    """Whether a node is `min` or `max` of many elements of a sort, not of plain numbers."""
     return isinstance(node, ir.ExtremumOver) and isinstance(node.type, SortType)
 
 

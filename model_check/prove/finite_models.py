@@ -1,5 +1,6 @@
-"""Searches small clusters for a counterexample to an open obligation: a step from a state that
-satisfies all lemmas to one that does not.
+"""Searches small clusters for a counterexample to an open obligation.
+
+A counterexample is a step from a state that satisfies all lemmas to one that does not.
 
 Z3 is weak at satisfiable queries with quantifiers, and often finds no answer. The finite encoding
 of the same action and lemmas, with two or three elements of each sort, answers within a second. A
@@ -216,8 +217,9 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
 
 
 def _initial(cluster: Protocol, name: str) -> Counterexample | None:
-    """Find an initial state that violates a lemma, or whose image is not an initial state of the
-    abstract protocol.
+    """Find an initial state that violates a lemma or a refinement mapping.
+
+    It violates a mapping if its image is not an initial state of the abstract protocol.
     """
     goal = next((p for p in cluster.ir.properties if p.name == name), None)
     with guarded(cluster, "init", None):

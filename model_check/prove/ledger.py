@@ -41,9 +41,7 @@ def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
 
 
 def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of the nearest base class with a ledger, for obligations that the proof
-    still has.
-    """
+    """The hints of the nearest base class with a ledger, for the obligations that remain."""
     for base in protocol.__mro__[1:]:
         if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
             hints = inherited_hints(base) | own

@@ -51,8 +51,10 @@ def refuse_unknown(protocol: ir.ProtocolIR) -> None:
 
 
 def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
-    """Raise SpecError if the state holds maps that have no unbounded form, or the steps or
-    properties that are to be proved count something.
+    """Raise SpecError if a protocol has a meaning only at a fixed scope.
+
+    This is so if its state holds maps that have no unbounded form, or if the steps or properties to
+    be proved count something.
     """
     for variable in protocol.variables:
         if variable.channels:

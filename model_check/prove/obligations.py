@@ -1,5 +1,7 @@
-"""Lists what must be proved: the initial states satisfy each lemma, each action preserves each
-lemma, and each step refines the abstract protocol.
+"""Lists what must be proved.
+
+The initial states must satisfy each lemma, each action must preserve each lemma, and each step must
+refine the abstract protocol.
 
 An obligation is a pair of an action and a lemma. On every path through the action, these formulas
 must be unsatisfiable together: the axioms, the lemmas before the step, the path, and the negated
@@ -38,8 +40,10 @@ IMPLICATION = "implied"
 
 @dataclass(frozen=True)
 class Obligation:
-    """An action preserves a lemma, the initial states satisfy it, or the action's steps satisfy an
-    action property.
+    """One claim that a proof must discharge.
+
+    An action preserves a lemma, the initial states satisfy a lemma, or the action's steps satisfy
+    an action property.
 
     If `lemma` is a refinement mapping: the action's steps refine the abstract protocol. If `lemma`
     is `defined`: each expression of the action has a value. With the action `implied`, this
@@ -56,8 +60,9 @@ class Obligation:
 
 @dataclass(frozen=True)
 class Query:
-    """One path of an obligation, or one case of it: the facts that need no lemma, and the negated
-    goal.
+    """One path of an obligation, or one case of it.
+
+    It has the facts that need no lemma, and the negated goal.
     """
 
     facts: tuple[z3.BoolRef, ...]
@@ -197,8 +202,7 @@ class Encoding:
 
     @functools.cache  # noqa: B019  # as above
     def paths(self, action: str) -> tuple[list[Path], int]:
-        """The paths to the states in which a goal must hold, and the first number that is free for
-        names.
+        """The paths to the states where a goal must hold, and the first free number for names.
 
         An action has no path that its own guards exclude. A theorem has one path, which changes
         nothing.
@@ -273,8 +277,9 @@ class Encoding:
     def _undefined(
         self, obligation: Obligation, paths: list[Path]
     ) -> Iterator[tuple[Ground, z3.BoolRef]]:
-        """The claims that an evaluated expression has no value: in an action and the action
-        properties, or in the other properties.
+        """The claims that an evaluated expression has no value.
+
+        They cover either an action and the action properties, or the other properties.
         """
         action, about = obligation.action, obligation.about
         if action == INITIATION:

@@ -1,5 +1,7 @@
-"""Draws a proof: the protocol's properties on top, a band for each topic, and lines from each lemma
-down to those that it needs.
+"""Draws a proof.
+
+The protocol's properties stand on top, and each topic has a band. Lines lead from each lemma down
+to those that it needs.
 """
 
 from __future__ import annotations
@@ -107,8 +109,9 @@ def _width(item: _Item) -> float:
 
 
 def _spread(row: Sequence[_Item], wanted: Mapping[_Item, float]) -> dict[_Item, float]:
-    """The centres of a row's items: as close as possible to the wanted positions, without overlap
-    (isotonic regression).
+    """The centres of a row's items, as close to the wanted ones as they can be without overlap.
+
+    This is isotonic regression.
     """
     offsets = [0.0]
     for left, right in itertools.pairwise(row):

@@ -1,5 +1,6 @@
-"""Runs a proof for any cluster size: selects the obligations, discharges them, and sums up the
-result.
+"""Runs a proof for any cluster size.
+
+It selects the obligations, discharges them, and sums up the result.
 
 A lemma is proved only together with the lemmas that its proof assumes. So after the obligations of
 a selected lemma come those of the lemmas that they used, and so on. The actions and all these
@@ -293,8 +294,9 @@ def _entry(found: Discharge) -> dict[str, Any]:
 
 
 def scope_of(protocol: type[Protocol]) -> str:
-    """The sizes for which a proof holds, as text: any cluster size, log length, number of terms,
-    values and messages.
+    """The sizes for which a proof holds, as text.
+
+    For Raft, these are any cluster size, log length, and number of terms, values and messages.
     """
     voters = ir.sorts_with_quorums(protocol.ir)
     logs = {
@@ -353,8 +355,10 @@ def _refuse_other_quorums(spec: ir.ProtocolIR) -> None:
 
 
 def check_provable(protocol: type[Protocol]) -> None:
-    """Raise SpecError if the protocol lacks what a proof needs: formulas that count nothing, no
-    sort missing in its `order`, and theorems that exist.
+    """Raise SpecError if the protocol lacks what a proof needs.
+
+    Its formulas must count nothing, its `order` must have every sort, and the theorems that it
+    names must exist.
     """
     refresh(protocol)
     refuse_what_needs_a_scope(protocol.ir)
@@ -408,8 +412,7 @@ def prove(
     jobs: int = 2,
     progress: Callable[[Discharge, int], None] = lambda _, __: None,
 ) -> Proof:
-    """Discharge the selected obligations of a protocol, and those of the lemmas that the proof of a
-    selected lemma needs.
+    """Discharge the selected obligations, and those of the lemmas that a selected lemma needs.
 
     `load` returns the protocol. It is called in this process and in the workers, so it must be
     picklable. `progress` receives each outcome, and the number of obligations known so far. Ctrl-C
@@ -515,9 +518,8 @@ def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list
 def _longest_first(
     obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]
 ) -> list[Obligation]:
-    """Obligations in order of their earlier duration, longest first, so that no process is left
-    alone with a long one.
+    """The obligations by their earlier duration, the longest first.
 
-    Unknown durations come even before.
+    So no process is left alone with a long one. Those of unknown duration come before all others.
     """
     return sorted(obligations, key=lambda o: -hints[o].seconds if o in hints else float("-inf"))

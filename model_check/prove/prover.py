@@ -52,8 +52,10 @@ exists.
 
 @dataclass(frozen=True)
 class Limits:
-    """The time for each path of an obligation (in seconds, counted in the solver's steps), the
-    random seed, and the memory (in bytes, for each process).
+    """The solver's time, random seed and memory.
+
+    The time is in seconds for each path of an obligation, and is counted in the solver's steps. The
+    memory is in bytes for each process.
     """
 
     timeout: float = 20.0
@@ -103,8 +105,10 @@ class Prover:
             z3.set_param("memory_max_size", max(1, limits.memory // 1_000_000))
 
     def known(self, name: str) -> z3.BoolRef:
-        """A lemma or theorem about the state before the step, or the formula that a variable's
-        value exists.
+        """The formula that a name in a support stands for.
+
+        It is a lemma or theorem about the state before the step, or it says that a variable's value
+        exists.
         """
         encoding = self.encoding
         if name in encoding.totality:
@@ -112,8 +116,10 @@ class Prover:
         return encoding.hypothesis(name)
 
     def usable(self, obligation: Obligation) -> list[str]:
-        """The lemmas that may be assumed: none for an initial state, and only earlier theorems for
-        a theorem.
+        """The lemmas that an obligation may assume.
+
+        An initial state may assume no invariant. Of the theorems, a theorem may assume only earlier
+        ones.
         """
         if obligation.lemma in self.encoding.arithmetic:
             return []
@@ -230,8 +236,10 @@ class Prover:
     def at_once(
         self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
     ) -> Support | None:
-        """Try to refute a query without a search: with the lemmas that served before, or with the
-        lemma alone. None if neither works within the time.
+        """Try to refute a query without a search for lemmas.
+
+        It tries the lemmas that served before, and the lemma alone. Returns None if neither works
+        within the time.
         """
         for support in itertools.islice(self.attempts(query, obligation, hint), 2):
             if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
@@ -268,8 +276,10 @@ class Prover:
     def attempts(
         self, query: Query, obligation: Obligation, hint: Support | None
     ) -> Iterator[Support]:
-        """Sets of lemmas to try before all of them: those that served before, the lemma alone, then
-        those that share most symbols with the query.
+        """The sets of lemmas to try before all of them together.
+
+        First come those that served before, then the lemma alone, then those that share most
+        symbols with the query.
         """
         usable = self.usable(obligation)
         own = (obligation.lemma,) if obligation.lemma in usable else ()
@@ -303,8 +313,9 @@ class Prover:
         return symbols([self.known(name)]), feeds_itself(self.known(name))
 
     def check(self, query: Query, support: Support, seconds: float) -> z3.CheckSatResult:
-        """One solver query, in a context of its own, so that the answer does not depend on earlier
-        queries.
+        """Ask the solver one query, in a context of its own.
+
+        So the answer does not depend on earlier queries.
         """
         if query is UNTOUCHED:
             return z3.unsat
@@ -366,9 +377,7 @@ class Prover:
 
 
 def feeds_itself(formula: z3.ExprRef, outer: frozenset[str] = frozenset()) -> bool:
-    """Whether an asserted formula claims, for each element of a sort, that another element of the
-    same sort exists.
-    """
+    """Whether an asserted formula claims that for each element of a sort, another one exists."""
     if not z3.is_quantifier(formula):
         return any(feeds_itself(part, outer) for part in formula.children())
     sorts = {formula.var_sort(i).name() for i in range(formula.num_vars())}

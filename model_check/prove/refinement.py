@@ -1,5 +1,6 @@
-"""Refinement for any cluster size: each step of a protocol is a step of the abstract protocol, or a
-stutter.
+"""Refinement for any cluster size.
+
+Each step of a protocol must be a step of the abstract protocol, or a stutter.
 
 The mapping's expressions give the abstract states before and after a concrete step. The prover must
 show that no step is a counterexample: the two states differ, and no abstract action leads from one
@@ -55,15 +56,11 @@ class Abstraction:
         self.steps = WatchedSteps(self.formulas)
 
     def unmatched_start(self, state: State, ground: Ground) -> z3.BoolRef:
-        """The claim that the image of a concrete initial state is not an initial state of the
-        abstract protocol.
-        """
+        """The claim that a concrete initial state does not map to an abstract initial state."""
         return self._refusal(self.ir.init, {}, self._image(state), ground, ())
 
     def unmatched_step(self, before: State, after: State, ground: Ground) -> list[z3.BoolRef]:
-        """The claim, by cases, that a concrete step is neither a step of the abstract protocol nor
-        a stutter.
-        """
+        """The claim, by cases, that a concrete step is neither an abstract step nor a stutter."""
         old, new = self._image(before), self._image(after)
         for name, expr in self.mapping.assignments:
             if all(
@@ -158,9 +155,7 @@ class Abstraction:
         ground: Ground,
         mentioned: Sequence[z3.ExprRef],
     ) -> z3.BoolRef:
-        """The claim that an abstract action leads from one abstract state to another for none of
-        its parameters.
-        """
+        """The claim that no arguments let an abstract action lead from `before` to `after`."""
         parts = []
         for frame, bound, outside in self._choices(action.parameters, Frame({}, before), mentioned):
             known = ground if not bound else None
@@ -190,8 +185,10 @@ class Abstraction:
     def _choices(
         self, binders: Sequence[ir.Binder], frame: Frame, mentioned: Sequence[z3.ExprRef]
     ) -> Iterator[tuple[Frame, tuple[z3.ExprRef, ...], tuple[z3.BoolRef, ...]]]:
-        """The parameters of an action: names, variables for any element, and the conditions that
-        these lie outside their domains.
+        """The choices for the parameters of an action.
+
+        Each has the names, variables that stand for any element, and the conditions that these lie
+        outside their domains.
         """
         if not binders:
             yield frame, (), ()
@@ -217,8 +214,9 @@ class Abstraction:
         ground: Ground | None,
         then: Callable[[Frame], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The claim that a guard among the statements fails, that one passes the end of a sort, or
-        that `then` fails after them.
+        """The claim that some statements fail, or that `then` fails after them.
+
+        They fail if a guard is false, or if one of them passes the end of a sort.
         """
         if not statements:
             return then(frame)
@@ -229,9 +227,7 @@ class Abstraction:
         return fold_or([fails, leaves, self._no_value(first, frame, ground)])
 
     def _no_value(self, statement: ir.Statement, frame: Frame, ground: Ground | None) -> z3.BoolRef:
-        """The claim that a statement of the abstract protocol evaluates an expression without a
-        value.
-        """
+        """The claim that an abstract statement evaluates an expression without a value."""
         if not ir.may_lack_value(statement):
             return FALSE
         if ground is not None:
@@ -289,8 +285,7 @@ class Abstraction:
 
 
 def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
-    """The cases of a conjunction, from the disjunctions in its first conjuncts, as long as there
-    are few.
+    """Split a conjunction into a few cases, at the disjunctions in its first conjuncts.
 
     The solver refutes the cases one by one much sooner than all together, where quantifiers of
     other cases mislead it.
@@ -305,8 +300,9 @@ def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
 
 
 def alternatives(formula: z3.BoolRef) -> list[z3.BoolRef]:
-    """Formulas of which at least one is true if `formula` is: its disjuncts, or the negated
-    conjuncts of a negated conjunction.
+    """Formulas of which at least one is true if `formula` is.
+
+    They are its disjuncts, or the negated conjuncts of a negated conjunction.
     """
     if z3.is_or(formula):
         return [option for part in formula.children() for option in alternatives(part)]

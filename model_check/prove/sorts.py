@@ -1,5 +1,4 @@
-"""The sorts of a protocol as uninterpreted Z3 sorts, with their total orders, their quorums, and
-the order among the sorts.
+"""The sorts of a protocol as uninterpreted Z3 sorts, with their total orders and quorums.
 
 The order among the sorts decides how a map is encoded. It becomes a function if its values lie
 strictly below all its keys, else a relation. So functions only lead downwards, and so do the Skolem
@@ -69,9 +68,7 @@ def fold_if(condition: z3.BoolRef, then: z3.ExprRef, otherwise: z3.ExprRef) -> z
 
 
 def same(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
-    """Equality, folded where both sides are one term or two different constants of
-    an enumeration.
-    """
+    """Equality, folded for identical terms and for different constants of an enumeration."""
     if a.eq(b):
         return z3.BoolVal(True)
     if (
@@ -108,9 +105,7 @@ def forall(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
 
 
 def exists(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
-    """An existential quantifier; only the body if there are no variables or the body
-    is constant.
-    """
+    """An existential quantifier, or only its body if that is constant or nothing is bound."""
     return (
         body
         if not variables or z3.is_true(body) or z3.is_false(body)

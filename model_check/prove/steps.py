@@ -106,9 +106,7 @@ class Steps:
         return [path for start in starts for path in self.block(body, start)]
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
-        """A parameter as a constant of its domain, with one path for each shape that its value may
-        have.
-        """
+        """Make a parameter a constant of its domain, with one path for each shape of its value."""
         if isinstance(binder.domain, ir.TypeDomain):
             yield from self._within_sorts(
                 binder, path.fork().bind(binder.name, self._any_value(binder))
@@ -263,9 +261,7 @@ class Steps:
 
     @staticmethod
     def _settled(value: Value, naming: Naming) -> Value:
-        """The value with names for its related elements, so that it means the same wherever it is
-        used.
-        """
+        """The value with names for its related elements, so that it means the same everywhere."""
         return Scalar(value.type, naming.term(value)) if isinstance(value, Related) else value
 
     def _let(self, name: str, value: ir.Expr, path: Path) -> list[Path]:
@@ -282,8 +278,9 @@ class Steps:
         return [path.bind(name, self._argument(value, path))]
 
     def _first(self, name: str, first: ir.First, path: Path) -> list[Path]:
-        """The paths of `first`: no candidate passes, or the path's candidate passes and no lower
-        one does.
+        """The paths of `first`.
+
+        Either no candidate passes, or the path's candidate passes and no lower one does.
         """
         binder, type_ = first.binder, first.type
         assert isinstance(type_, OptionType) and isinstance(type_.of, SortType)
@@ -377,8 +374,9 @@ class Steps:
         return found
 
     def _for_each(self, binder: ir.Binder, body: tuple[ir.Statement, ...], path: Path) -> Path:
-        """All iterations of a loop at once: the body runs for one element, and each entry is read
-        at its own key.
+        """Take all iterations of a loop at once.
+
+        The body runs for one element, and each entry is read at its own key.
         """
         universe = self.universe
         turn = universe.fresh(universe.sort(binder.type), binder.name)
@@ -396,8 +394,9 @@ class Steps:
         return path.store({v: functools.partial(entry, v, p) for v, p in positions.items()})
 
     def _key_positions(self, body: tuple[ir.Statement, ...], name: str) -> dict[str, int]:
-        """For each variable that a loop's body changes: a position of its key that holds the loop's
-        element in every change.
+        """Where the loop's element stands in the key of each variable that the body changes.
+
+        It must stand at this position in every change.
         """
         found: dict[str, set[int]] = {}
         for item, own in accesses(body, frozenset({name})):

@@ -43,9 +43,7 @@ from spec.language.types import (
 
 @dataclass(frozen=True)
 class Scalar:
-    """The term of an element of a sort or enumeration, of a truth value, or of an
-    interned record.
-    """
+    """The term of a truth value, an interned record, or an element of a sort or enumeration."""
 
     type: Type
     term: z3.ExprRef
@@ -90,8 +88,9 @@ enumerations.
 
 @dataclass(frozen=True)
 class Members:
-    """A set as a characteristic relation: one relation for each shape of an element, over the
-    element's columns.
+    """A set as a characteristic relation.
+
+    Each shape of an element has one relation, over the element's columns.
     """
 
     type: SetType
@@ -116,8 +115,9 @@ Value: TypeAlias = Scalar | Related | Optional | Record | Members | Entries
 
 
 def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
-    """The shapes of a set's elements, each with the sorts of its columns; an interned record is one
-    column.
+    """The shapes of a set's elements, each with the sorts of its columns.
+
+    An interned record is one column.
     """
     match type_:
         case SortType():
@@ -303,8 +303,7 @@ def _always(keys: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
 
 
 class Signature:
-    """The functions and relations for a protocol's variables and for the fields of its interned
-    records.
+    """The functions and relations for a protocol's variables and its interned records' fields.
 
     `axioms` has the facts that follow from the types in every state: related values are unique, and
     a window's last position is not before its first. The existence of these values is assumed only

@@ -140,8 +140,10 @@ def elements_of(module: Module) -> dict[str, list[str]]:
 
 
 def permuted(module: Module) -> list[SortType]:
-    """The unordered sorts with more than one element whose quorum system treats all elements alike,
-    so that TLC may permute them.
+    """The sorts that TLC may permute.
+
+    Such a sort is unordered and has more than one element, and its quorum system treats all
+    elements alike.
     """
     context = module.protocol.context
     sorts = [s for s in module.sorts if not s.ordered and context.sizes[s.cls] > 1]
@@ -190,8 +192,9 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:
-    """Commented lines that a user can activate:
-    constraints, and witnesses as properties that TLC should find violated.
+    """Commented lines that a user can activate.
+
+    They name the constraints, and the witnesses as properties that TLC should find violated.
     """
     lines = [f"\\* CONSTRAINT {c.name}" for c in protocol.of_kind("constraint")]
     lines += [

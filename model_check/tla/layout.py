@@ -128,8 +128,9 @@ def implies(condition: Piece, conclusion: Piece) -> Piece:
 
 
 def junction(operator: str, items: Sequence[Piece]) -> Piece:
-    r"""`/\` or `\/` of pieces, on one line or as a list; constants that decide nothing are left
-    out.
+    r"""`/\` or `\/` of pieces, on one line or as a list.
+
+    Constants that decide nothing are left out.
     """
     neutral, deciding = (TRUE, FALSE) if operator == "/\\" else (FALSE, TRUE)
     flat: list[Piece] = []

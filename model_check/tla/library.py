@@ -1,5 +1,6 @@
-"""The operators that exported modules define if they use them:
-sequences with absolute positions, and small helpers.
+"""The operators that an exported module defines if it uses them.
+
+They provide sequences with absolute positions, and small helpers.
 """
 
 from __future__ import annotations

@@ -1,5 +1,6 @@
-"""The parts of an exported module:
-constants, sorts, records, variables, operators, Init, actions, properties.
+"""Writes the parts of an exported module.
+
+These are constants, sorts, records, variables, operators, Init, actions and properties.
 """
 
 from __future__ import annotations
@@ -35,8 +36,7 @@ _TEMPORAL = {"eventually": "<>", "infinitely_often": "[]<>", "eventually_always"
 
 
 class Module:
-    """Translates a protocol part by part,
-    and collects the helpers and library operators that the parts use.
+    """Translates a protocol part by part, and collects the helpers and library operators used.
 
     With a refinement mapping, the module also contains an instance of the abstract protocol's
     module, and declares its constants.
@@ -427,8 +427,9 @@ class Module:
         return translate.quantify("\\A", tuple(each), condition)
 
     def refinement(self) -> list[str]:
-        """An instance of the abstract module,
-        and the property that every behaviour is one of the abstract protocol, with its name.
+        """An instance of the abstract module, and the named property that it is refined.
+
+        The property says that every behaviour is one of the abstract protocol.
 
         Empty without a mapping.
         """

@@ -28,8 +28,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Held:
-    """The present value of a variable:
-    a base, entries stored over it (the last one wins), and added elements.
+    """The present value of a variable: a base, entries stored over it, and added elements.
+
+    Of several entries with one key, the last one wins.
     """
 
     base: Piece
@@ -305,8 +306,9 @@ class Stepper:
         self.path = path
 
     def _merge(self, condition: Piece, statement: ir.If) -> None:
-        """Translate a branch with statements after it:
-        each variable's value depends on the condition.
+        """Translate a branch that has statements after it.
+
+        Each variable's value then depends on the condition.
         """
         if not self.translate.cheap(condition):
             condition = self._define("taken", condition)
@@ -368,8 +370,9 @@ class Stepper:
             self.state[variable] = Held(value, comments=after[variable].comments)
 
     def _keys(self, variable: str, given: dict[int, str]) -> tuple[list[Piece], list[Piece]]:
-        """Names for the keys of a variable, new ones unless they are given by position;
-        and the same with their domains.
+        """Names for the keys of a variable, once alone and once with their domains.
+
+        A name is new unless `given` has one for its position.
         """
         sorts = self.protocol.ir.variable(variable).keys
         names = [
@@ -457,8 +460,9 @@ def formula(
 
 
 def leaving(path: Path) -> Piece:
-    """The condition under which a step would leave the scope:
-    the guards before that place are true, and the limit is passed. FALSE if it never does.
+    """The condition under which a step would leave the scope, or FALSE if it never does.
+
+    It says that a limit is passed, and that the guards before that place are true.
     """
     found = tla.FALSE
     if path.branch is not None:

@@ -1,5 +1,6 @@
-"""Checks a trace file: detects its format, reads it,
-and compares it with the spec for that format.
+"""Checks a trace file.
+
+It detects the format, reads the file, and compares it with the spec for that format.
 """
 
 from __future__ import annotations

@@ -134,9 +134,7 @@ class _Driver:
             self.c.finish(n)
 
     def _replicate(self, cue: Cue, follower: int) -> None:
-        """Leader and follower talk until the follower has all entries up to the step's
-        last term.
-        """
+        """The leader replicates until the follower has all entries up to the step's last term."""
         if not cue.last_term:
             self._carry(AppendEntries, cue.peer, follower, cue.term)
             return

@@ -68,9 +68,7 @@ class Changes:
             raise _mismatch(f"n{n} uses", used, latest, _LATEST)
 
     def check_applied(self, n: int) -> None:
-        """Raise WrongEvent if a host has applied or saved another configuration than its
-        log has.
-        """
+        """Raise WrongEvent if a host's applied or saved configuration differs from its log's."""
         host = self._hosts[n]
         storage = host.disk.storage
         right = self.up_to(storage.term(host.applied_index), host.applied_index).members

@@ -1,5 +1,6 @@
-"""Checks what must happen in the end: `@eventually`, `@leads_to`, `@infinitely_often`,
-`@eventually_always`.
+"""Checks what must happen in the end.
+
+A spec states this with `@eventually`, `@leads_to`, `@infinitely_often` or `@eventually_always`.
 
 **Behaviours.** A behaviour is endless. It may take no step for any time, or for ever: then it
 *stutters*. Fairness says which actions must happen. *Weak* fairness of an action: it is not always

@@ -71,8 +71,9 @@ def components(
 def nearest(
     first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count: int, parent: Any
 ) -> Any:
-    """The first state with `goal[v] != 0` that breadth-first search finds from the first `count`
-    states of `queue`; -1 if there is none.
+    """The nearest state with `goal[v] != 0`, or -1 if there is none.
+
+    The search is breadth-first, and begins at the first `count` states of `queue`.
 
     `parent` has the number of the edge that led to each visited state, -2 for the first ones, and
     -1 for all others. So it also says what can be reached.

@@ -1,6 +1,4 @@
-"""The reachable states and the steps between them, as compact arrays; and the interpreter's way to
-make them.
-"""
+"""The reachable states and their steps as compact arrays, and how the interpreter makes them."""
 
 from __future__ import annotations
 

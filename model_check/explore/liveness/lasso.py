@@ -1,5 +1,6 @@
-"""Turns a lasso of the graph into a trace: CPython takes the steps, and checks that the loop is
-fair.
+"""Turns a lasso of the graph into a trace.
+
+CPython takes the steps, and checks that the loop is fair.
 """
 
 from __future__ import annotations

@@ -64,8 +64,9 @@ class Search:
 
     @property
     def ends_of_scope(self) -> int:
-        """The number of components that have no counterexample only because a fair action would
-        leave the scope there.
+        """The number of components that only the end of the scope saves from a counterexample.
+
+        In each of them, a fair action would leave the scope.
         """
         return int(np.count_nonzero(self._ends))
 
@@ -82,16 +83,15 @@ class Search:
         return self._lasso(seeds, self._reached(seeds, ~holds), everywhere)
 
     def unjudged(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
-        """A lasso that violates a property, and is unfair only to steps that would leave
-        the scope.
-        """
+        """A lasso that violates a property, and is unfair only to steps that leave the scope."""
         within = copy.copy(self)
         within.possible_beyond = self.possible
         return within.violation(kind, holds, premise)
 
     def _lasso(self, seeds: Mask, region: Mask, needed: Mask) -> Path | None:
-        """A lasso that goes through one of the seeds, then stays in the region, and whose loop has
-        a needed state.
+        """A lasso that goes through one of the seeds, and then stays in the region.
+
+        Its loop has a needed state.
         """
         inside = self._fair_component(region, needed)
         if inside is None:
@@ -126,8 +126,9 @@ class Search:
         return None
 
     def _fair_components(self, possible: list[Numbers], region: Mask, needed: Mask) -> Numbers:
-        """For each state, the number of its component if that has a fair loop with a needed state;
-        else -1.
+        """The number of each state's component, if that has a fair loop with a needed state.
+
+        All other states get -1.
         """
         component, *others = self.room
         found, before = np.full(self.graph.size, -1, np.int64), 0
@@ -199,8 +200,9 @@ class Search:
         return by_label[self.graph.labels + 1]
 
     def _loop(self, entry: int, inside: Mask, needed: Mask) -> tuple[list[int], list[int]]:
-        """Steps from the entry of a fair component to a loop, and the loop, which meets every
-        fairness condition and has a needed state.
+        """The steps from the entry of a fair component to a loop, and the loop.
+
+        The loop meets every fairness condition, and has a needed state.
         """
         graph = self.graph
         quiet = inside & needed

@@ -42,9 +42,7 @@ _EXCHANGE_BYTES = 34
 
 @dataclass
 class Turn:
-    """How far a worker has come in its part of a level, and the error that ended its work,
-    if any.
-    """
+    """How far a worker has come in its part of a level, and any error that ended its work."""
 
     left: int
     generated: int
@@ -115,8 +113,9 @@ class Part(LateExplorer):
     def begin(
         self, frontier: list[Chunk | Spilled], first: Fingerprints, sealed: list[File]
     ) -> None:
-        """Take over a part of a level, and this worker's fingerprints among those of the first
-        states and of the checkpoints.
+        """Take over a part of a level, and the fingerprints that this worker owns.
+
+        These come from the first states and from the checkpoints.
         """
         self.frontier, self.first, self.sealed = (
             frontier,
@@ -215,8 +214,9 @@ class Part(LateExplorer):
         )
 
     def finish(self, checkpoint: Path | None) -> Share:
-        """Make the states that are left this part of the next level, and write them to a
-        checkpoint. The figures then begin at 0 again.
+        """Make the remaining states this part of the next level, and write them to a checkpoint.
+
+        The figures then begin at 0 again.
         """
         share = Share(self.outcome, self.totals, self.violated, sample=self.sample.picked)
         self.sample.picked = []

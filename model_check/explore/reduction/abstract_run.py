@@ -1,5 +1,6 @@
-"""Abstract interpretation of actions: what may an action do to a few cells of the state if
-everything else is unknown?
+"""Abstract interpretation of actions.
+
+It finds what an action may do to a few cells of the state, if everything else is unknown.
 
 A *cell* is a variable or an entry of a map variable. A value is known, *free* or unknown. A free
 value is one of a few: a parameter, a field of a message, or a cell. It is chosen when it first
@@ -52,9 +53,7 @@ MOST_VALUES = 32
 
 
 def elements(protocol: Protocol, type_: Type) -> list[Any]:
-    """All elements of a sort, an enumeration or bool, in ascending order, as numbers and truth
-    values.
-    """
+    """All elements of a sort, an enumeration or bool, as ascending numbers or truth values."""
     return (
         [False, True]
         if type_ == BOOL
@@ -84,8 +83,9 @@ def values(protocol: Protocol, type_: Type) -> list[Any]:
 
 @dataclass(frozen=True)
 class Free:
-    """A value that is not chosen yet: a parameter `(name,)`, a field `(name, field)` of a record,
-    or a cell.
+    """A value that is not chosen yet.
+
+    Its key is `(name,)` for a parameter, `(name, field)` for a field of a record, or a cell.
     """
 
     key: tuple[Any, ...]
@@ -102,8 +102,10 @@ class Message:
 
 @dataclass(frozen=True)
 class World:
-    """One possible course of an action: the values chosen, the present contents of cells, the
-    messages sent, and whether more may have changed.
+    """One possible course of an action.
+
+    It has the values chosen, the present contents of cells, and the messages sent. `more` says
+    whether anything else may have changed.
     """
 
     chosen: Mapping[tuple[Any, ...], Any] = field(default_factory=dict)

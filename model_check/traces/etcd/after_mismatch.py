@@ -1,5 +1,4 @@
-"""Takes an invalid line of etcd/raft as given, so that the check can go on behind it:
-`trace validate --continue`.
+"""Takes an invalid line of etcd/raft as given, so that `trace validate --continue` can go on.
 
 The line is explained once more, by a replay that forbids nothing: a step is taken without the rule
 that forbids it, the spec's node gets the values that the line shows, and a message says what the
@@ -132,8 +131,9 @@ class _Permissive(Replay):
         )
 
     def _set_log(self, n: Node, length: int) -> None:
-        """Give a node's log a length:
-        with entries that it had before the line, or with unknown ones.
+        """Give a node's log a length.
+
+        It grows by the entries that it had before the line, or by unknown ones.
         """
         log = self.run.peek("log", n)
         if length != len(log):

@@ -1,5 +1,6 @@
-"""Checks a trace of etcd/raft against `spec/etcd_raft/`:
-explains line after line, and backtracks if a line is invalid.
+"""Checks a trace of etcd/raft against `spec/etcd_raft/`.
+
+It explains line after line, and backtracks if a line is invalid.
 
 Most lines have one explanation. The others are choices (`explanations.py`). If a line is invalid,
 the search returns to the latest choice on which this line depends; a change at any other choice
@@ -73,8 +74,9 @@ class _Choice:
 def behaviour(
     events: list[Event], most: int, invalid: int | None = None
 ) -> tuple[Trace, tuple[str, ...]]:
-    """The last steps of the spec up to the farthest line that was reached, at most so many,
-    and the names of the nodes in the trace.
+    """The spec's steps up to the farthest line reached, and the trace's names of the nodes.
+
+    Only the last `most` steps are kept.
     """
     checker = TraceChecker(events)
     verdict, _, _ = checker.check(invalid)
@@ -341,8 +343,9 @@ class TraceChecker:
         return latest
 
     def _known_failure(self, position: int, way: WayKey) -> tuple[Choices, Outcome] | None:
-        """The earlier choices with which this explanation is known to fail, and the failures;
-        None if it is not known to fail.
+        """The earlier choices with which this explanation is known to fail, and the failures.
+
+        Returns None if it is not known to fail.
         """
         found = self._failed[position].get(way)
         if found is None:

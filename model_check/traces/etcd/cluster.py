@@ -1,5 +1,6 @@
-"""Reads a trace of etcd/raft ahead:
-its nodes, their names in trace and spec, and what later lines of each node show.
+"""Reads ahead in a trace of etcd/raft.
+
+It finds the nodes, their names in trace and spec, and what later lines of each node show.
 """
 
 from __future__ import annotations
@@ -99,8 +100,9 @@ class TracedCluster:
         return sorted((w for w in run.peek("writes") if w.node == n), key=lambda w: w.slot)
 
     def describe(self, run: Run, n: Node) -> tuple[tuple[str, str], ...]:
-        """A node's state in the trace's terms,
-        with the votes of a candidate or the matchIndex values of a leader.
+        """A node's state in the trace's terms.
+
+        A candidate also shows its votes, and a leader its matchIndex values.
         """
         config: Config = run.peek("config", n)
         vote, m, log, role = (
@@ -150,16 +152,18 @@ class TracedCluster:
         )
 
     def next_append(self, position: int, target: int) -> WireMessage | None:
-        """The next MsgApp that the leader at `position` sends to `target`;
-        None if it sends none before it loses its role.
+        """The next MsgApp that the leader at `position` sends to `target`.
+
+        Returns None if it sends none before it loses its role.
         """
         leading = takewhile(lambda event: event.role == "StateLeader", self.later(position))
         sent = (event.wire for event in leading if event.name == "SendAppendEntriesRequest")
         return next((m for m in sent if m.type == "MsgApp" and m.target == target), None)
 
     def outgoing_after(self, position: int) -> tuple[int, ...] | None:
-        """The outgoing voters in the node's next line;
-        None if there is no next line, or if the node restarts.
+        """The outgoing voters in the node's next line.
+
+        Returns None if there is no next line, or if the node restarts.
         """
         return next((event.conf[1] for event in self.later(position, "InitState")), None)
 
@@ -172,8 +176,9 @@ class TracedCluster:
         return self._asked.get(self.events[position].node, position) < position
 
     def _first_pre_votes(self) -> dict[int, int]:
-        """For each node that was a pre-candidate:
-        the position of its first Ready since then, even if it is a follower again by then.
+        """The position of each node's first Ready since it became a pre-candidate.
+
+        The node may be a follower again by then.
         """
         found: dict[int, int] = {}
         standing: set[int] = set()
@@ -232,8 +237,9 @@ class TracedCluster:
         return [self.change(line.changes, False) for line in lines]
 
     def applies_founding(self, position: int) -> bool:
-        """Whether later lines of the node certainly apply a founding entry:
-        they apply a change while only founding entries are committed.
+        """Whether later lines of the node certainly apply a founding entry.
+
+        They do if they apply a change while only founding entries are committed.
         """
         early = takewhile(
             lambda event: event.commit <= len(self.peers), self.later(position, "InitState")
@@ -241,8 +247,9 @@ class TracedCluster:
         return any(event.name == "ApplyConfChange" for event in early)
 
     def repeats_from(self, position: int) -> int:
-        """Count the node's lines, from `position` to its next Ready, that apply a change without
-        changing the voters.
+        """Count the node's lines that apply a change without changing the voters.
+
+        The count runs from `position` to the node's next Ready.
         """
         first = self.events[position]
         unchanged = takewhile(
@@ -256,9 +263,7 @@ class TracedCluster:
 
     @cached_property
     def _applied(self) -> frozenset[tuple[Any, ...]]:
-        """The configurations before and after each applied change,
-        without the founding members' changes.
-        """
+        """The configurations before and after each applied change, except the founding ones."""
         return frozenset(
             (event.conf, event.new_conf, self.outgoing_after(position))
             for position, event in enumerate(self.events)
@@ -320,8 +325,9 @@ class TracedCluster:
         return others
 
     def _founding_peers(self) -> list[int]:
-        """The founding members in the order in which they were added, read from the first node that
-        was set up with them.
+        """The founding members, in the order in which they were added.
+
+        They are read from the first node that was set up with them.
         """
         peers: list[int] = []
         for event in self.events:

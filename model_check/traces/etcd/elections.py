@@ -13,9 +13,7 @@ from spec.replicated_log import Term
 
 
 def become_follower(replay: Replay, event: Event, n: Node) -> None:
-    """A node becomes follower, because of a message that it received or for a reason that no line
-    shows.
-    """
+    """A node becomes a follower, because of a message or for a reason that no line shows."""
     run = replay.run
     m, term = run.peek("handling", n), run.peek("term", n)
     if m is not None and m.term > term and (m.term == event.term or m.kind != Kind.VOTE):
@@ -107,8 +105,9 @@ def send_response(replay: Replay, event: Event, n: Node) -> None:
 
 
 def forget_before_vote(replay: Replay, event: Event, n: Node) -> None:
-    """A follower grants a vote although it knew a leader in this term:
-    its application called `ForgetLeader` before.
+    """A follower grants a vote although it knew a leader in this term.
+
+    So its application has called `ForgetLeader` before.
     """
     m = event.wire
     if (

@@ -1,5 +1,6 @@
-"""Lists the possible explanations of each line of etcd/raft:
-one, or several if the trace does not show what happened.
+"""Lists the possible explanations of each line of etcd/raft.
+
+A line has one, or several if the trace does not show what happened.
 
 Untraced actions of the library are steps of the spec. They are taken when a line needs them. Most
 can be taken late without loss, because nothing depends on them earlier. A write is finished when a

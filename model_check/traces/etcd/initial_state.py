@@ -1,5 +1,6 @@
-"""The state with which each node of an etcd/raft trace begins:
-an empty disk, or a prepared one, as its first lines show.
+"""The state with which each node of an etcd/raft trace begins.
+
+The node's first lines show whether its disk is empty or prepared.
 """
 
 from __future__ import annotations
@@ -78,8 +79,9 @@ def initial_state(cluster: TracedCluster) -> State:
 
 
 def _preset(cluster: TracedCluster, node: int) -> Preset:
-    """What was on a node's disk before its first start:
-    the disk, a commit index, and the configuration with its voters.
+    """What was on a node's disk before its first start.
+
+    This includes a commit index, and the configuration with its voters.
     """
     life = list(
         islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3)

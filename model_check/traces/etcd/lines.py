@@ -1,5 +1,6 @@
-"""Decodes the trace lines of etcd/raft (build tag `with_tla`):
-one event a line, or an error with the line and the field.
+"""Decodes the trace lines of etcd/raft (build tag `with_tla`).
+
+Each line gives one event, or an error that names the line and the field.
 
 `state_trace.go` in etcd-io/raft defines the format. Lines whose `tag` is not `trace` are other log
 output, and are skipped.

@@ -1,6 +1,4 @@
-"""Explains the lines of etcd/raft that apply a change of members, from a log entry or from a
-snapshot.
-"""
+"""Explains the lines of etcd/raft that apply a change of members, from an entry or a snapshot."""
 
 from __future__ import annotations
 
@@ -64,8 +62,9 @@ def _apply_late(replay: Replay, event: Event, n: Node) -> None:
 def _ways_to_lead_there(
     replay: Replay, event: Event, n: Node, ahead: bool
 ) -> list[tuple[int, str]]:
-    """The possible explanations of a line's configuration:
-    how many changes were skipped, and which step followed.
+    """The possible explanations of a line's configuration.
+
+    Each says how many changes were skipped, and which step followed.
 
     With `ahead`, the configuration must also fit the node's next line.
     """
@@ -132,8 +131,9 @@ def pass_over(replay: Replay, n: Node, action: str, *arguments: Any) -> int:
 
 
 def pass_over_up_to(replay: Replay, n: Node, last: int) -> None:
-    """Skip the changes up to `last`:
-    a snapshot up to there shows that the node has processed them.
+    """Skip the changes up to `last`.
+
+    A snapshot up to there shows that the node has processed them.
     """
     while (i := _next_change(replay, n)) is not None and i <= last and _rejects(replay, n):
         pass

@@ -162,8 +162,9 @@ def _no_majority(
     members: frozenset[Node],
     has: str,
 ) -> Reason:
-    """The sentence that `members` are not a majority of the new voters,
-    or of the old voters in a joint configuration.
+    """The sentence that `members` are not a majority of the voters.
+
+    In a joint configuration, it may be about the new voters or the old ones.
     """
     config: Config = run.peek("config", n)
     supporters, voters, old_voters = (
@@ -252,9 +253,7 @@ def _vote_mismatch(
 
 
 def never_sent(cluster: TracedCluster, position: int, message: WireMessage) -> str:
-    """The reason why a message cannot have been received,
-    with the most similar message that was sent.
-    """
+    """Why a message cannot have been received, with the most similar message that was sent."""
     why = (
         f"no matching send: node {message.source} never sent this {message.type} to node "
         f"{message.target} before line {cluster.events[position].line}"

@@ -116,8 +116,9 @@ def ways_to_receive(replay: Replay, event: Event, n: Node) -> list[Way]:
 
 
 def _untraced_before(replay: Replay, event: Event, n: Node) -> list[Untraced]:
-    """The untraced steps that may come before an acknowledgement, judging by the leader's next
-    MsgApp to the same member.
+    """The untraced steps that may come before an acknowledgement.
+
+    They are inferred from the leader's next MsgApp to the same member.
     """
     m, run = event.wire, replay.run
     if m.type != "MsgAppResp" or m.reject or m.source == event.node:
@@ -216,9 +217,7 @@ def _arrives(replay: Replay, n: Node, m: Message) -> bool:
 
 
 def _report_before_recount(replay: Replay, event: Event, n: Node) -> None:
-    """Take an untraced report if a leader looks for committed entries after an acknowledgement with
-    no news.
-    """
+    """Take an untraced report if a leader tries to commit after an acknowledgement with no news."""
     message = event.wire
     p = replay.cluster.nodes[message.source]
     if (

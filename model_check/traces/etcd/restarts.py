@@ -75,8 +75,10 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
 def _disks(
     cluster: TracedCluster, run: Run, life: list[Event], n: Node
 ) -> Iterator[tuple[int, Index | None, KnownCommit, Disk]]:
-    """The possible contents of the disk: finished writes, the commit index that the application
-    vouches for, the known commit index, and the rest.
+    """The possible contents of the disk.
+
+    Each gives the finished writes, the commit index that the application vouches for, the known
+    commit index, and the rest of the disk.
     """
     disks = [run.peek("disk", n), *(w.disk for w in cluster.writes(run, n))]
     known = [k for k in run.peek("known_commits") if k.node == n]
@@ -126,8 +128,9 @@ def _steps(
 
 
 def _life(cluster: TracedCluster, position: int) -> list[Event]:
-    """The node's lines, from a start on, that show what its disk held:
-    up to its next change of configuration or its next start.
+    """The node's lines after a start that show what its disk held.
+
+    They run from the start to its next change of configuration, or to its next start.
     """
     life = [cluster.events[position]]
     for following in cluster.later(position, "InitState"):
@@ -140,8 +143,9 @@ def _life(cluster: TracedCluster, position: int) -> list[Event]:
 def _shown(
     cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> int:
-    """How many of a node's first lines fit a disk and a configuration that the application may have
-    stored.
+    """How many of a node's first lines fit a disk and a configuration.
+
+    The configuration is one that the application may have stored.
     """
     incoming, outgoing = cluster.shown(c.config.incoming), cluster.shown(c.config.outgoing)
     if len(life) < 2 or life[1].name != "ApplyConfChange" or life[1].new_conf != incoming:
@@ -156,9 +160,7 @@ def _shown(
 def _fits_later(
     cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> bool:
-    """Whether the configuration fits the node's first applied change,
-    or an election that it starts before.
-    """
+    """Whether the configuration fits the node's first applied change, or an election before it."""
     if len(life) < 4 or life[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
         return True
     changes = (

@@ -1,5 +1,6 @@
-"""Explains the lines with which an etcd/raft node starts:
-the first time, after a crash, or with founding members.
+"""Explains the lines with which an etcd/raft node starts.
+
+It may start for the first time, after a crash, or with founding members.
 """
 
 from __future__ import annotations

@@ -1,5 +1,6 @@
-"""Replays a trace of etcd/raft:
-the run of the spec, the unfinished work of each node, and the comparison with a line.
+"""Replays a trace of etcd/raft.
+
+It keeps the run of the spec and each node's unfinished work, and compares the state with a line.
 """
 
 from __future__ import annotations
@@ -36,8 +37,7 @@ Proposal = tuple[tuple[str, int], ...] | None
 
 @dataclass(frozen=True)
 class Phase:
-    """A node's position within an operation that has several lines,
-    but at most one step in the spec.
+    """A node's position within an operation of several lines, but at most one step of the spec.
 
     Attributes:
         boot: Which line of the start comes next, until the node has started.
@@ -124,8 +124,9 @@ class Replay:
         return self.phases[n].boot not in ("off", "restore", "begin")
 
     def settle(self, n: Node) -> None:
-        """Finish what node n may leave open before it does anything else:
-        it ignores a received message, and drops changes that were not appended.
+        """Finish what node n has left open, before it does anything else.
+
+        It ignores a received message, and drops changes that were not appended.
         """
         if self.run.peek("handling", n) is not None:
             self.take("drop", n)

@@ -1,5 +1,4 @@
-"""Takes an invalid line as given, so that the check can go on behind it:
-`trace validate --continue`.
+"""Takes an invalid line as given, so that `trace validate --continue` can go on behind it.
 
 The spec's node gets the state that the line shows, and the network gets the message. Then only what
 is wrong in itself is reported later, not what follows from this line.

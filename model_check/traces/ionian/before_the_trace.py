@@ -107,9 +107,7 @@ class Past:
         return True
 
     def _is_outdated(self, disk: GivenDisk, m: Message) -> bool:
-        """Whether the sender's log may have changed since,
-        and the receiver must ignore the message.
-        """
+        """Whether the receiver must ignore a message whose sender's log may have changed since."""
         own = disk.state
         has_moved_on = m.term < own.term or (m.term, m.source, "follower") == (
             own.term,

@@ -1,5 +1,6 @@
-"""Checks a trace in Ionian's own format against `spec/any_raft.py`:
-the order of lines, pending writes, and sent messages.
+"""Checks a trace in Ionian's own format against `spec/any_raft.py`.
+
+This module follows the order of lines, pending writes, and sent messages.
 
 A line takes effect when its state is on the node's disk. That is at once, or, if the trace logs
 writes, with the `written` that covers the line. A leader's lines take effect with the `write`, or
@@ -269,8 +270,9 @@ class TraceChecker:
         return counted
 
     def _check_kept(self, line: Line, lost: list[Line], counted: tuple[int, int]) -> None:
-        """A crash undoes lines, but neither a commit nor an election:
-        what the node counted for them must be on its disk.
+        """Check that what a node counted for a commit or an election is on its disk.
+
+        A crash undoes lines, but neither a commit nor an election.
         """
         shown, name = line.shown, self.steps.name(line.node)
         index, term = counted
@@ -368,9 +370,7 @@ class TraceChecker:
         self._sent_at.setdefault(m, line.number)
 
     def _append_entries(self, m: Message, said: AppendEntries) -> None:
-        """Check an AppendEntries: the leader can create it now,
-        or could do so earlier in its term.
-        """
+        """Check that the leader can create an AppendEntries now, or could earlier in its term."""
         n, run = self.steps.nodes[m.source], self.steps.run
         mark = run.mark()
         if run.take(
@@ -467,9 +467,7 @@ class TraceChecker:
             raise TraceMismatch(MAKERS[m.kind][0], "message.to has asked", why, rule=REPLIES)
 
     def _check_made(self, line: Line, m: Message, said: Any) -> None:
-        """Raise TraceMismatch if the spec's node has not created this message, nor one that says
-        more.
-        """
+        """Raise TraceMismatch unless the spec's node has made this message, or a stronger one."""
         action, variable, _ = MAKERS[m.kind]
         run, n = self.steps.run, self.steps.nodes[m.source]
         if said in run.peek(variable):
@@ -488,9 +486,7 @@ class TraceChecker:
         )
 
     def _changed_nothing(self, line: Line, m: Message, said: AppendReply) -> bool:
-        """Whether a reply acknowledges only what was on the disk before the lines that wait for a
-        write.
-        """
+        """Whether a reply acknowledges only what was on the disk before the pending lines."""
         n, run = self.steps.nodes[m.source], self.steps.run
         before = self.steps.state_of(n)
         for asked in (w.message for w in reversed(self.pending[line.node].lines)):
@@ -509,8 +505,9 @@ class TraceChecker:
     def _too_early(
         self, line: Line, m: Message, action: str, conjunct: str
     ) -> TraceMismatch | None:
-        """The mismatch for a message that leaves before its contents are on the sender's disk;
-        None if the sender has no pending lines.
+        """The mismatch for a message that leaves before its contents are on the sender's disk.
+
+        Returns None if the sender has no pending lines.
         """
         pending, name = self.pending[line.node], self.steps.name(line.node)
         waiting = pending.lines

@@ -38,8 +38,9 @@ class GivenDisk(NamedTuple):
         return self.state.last_log_term if self.committed == self.state.last_log_index else 0
 
     def may_have_sent(self, m: Message) -> bool:
-        """Whether the node may have sent a message before the trace began:
-        nothing on its disk contradicts it.
+        """Whether the node may have sent a message before the trace began.
+
+        It may have, unless something on its disk contradicts the message.
         """
         state = self.state
         role = state.role if m.term == state.term else None
@@ -117,8 +118,9 @@ def _holds_something(shown: Shown) -> bool:
 
 
 def impossible(shown: Shown) -> tuple[str, str] | None:
-    """The condition that no disk breaks, and how this one does;
-    None if a node can start with this state.
+    """A condition that every disk meets, and how this one breaks it.
+
+    Returns None if a node can start with this state.
     """
     last, last_term = shown.last_log_index, shown.last_log_term
     if shown.role != "follower" and shown.voted_for is None:

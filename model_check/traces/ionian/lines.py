@@ -1,5 +1,6 @@
-"""Decodes Ionian's own trace format:
-a header and one event a line, or an error with the line and the field.
+"""Decodes Ionian's own trace format: a header, then one event a line.
+
+An error names the line and the field.
 
 `docs/traces.md` describes the format.
 """

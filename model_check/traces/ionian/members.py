@@ -75,8 +75,9 @@ class Members:
         return index, self._found[index, log[index - 1].term] if index else self.first
 
     def quorums(self, configuration: Configuration, commits: bool) -> tuple[frozenset[int], ...]:
-        """The quorums of a configuration for a commit or else for an election, by the nodes'
-        positions in the header.
+        """The quorums of a configuration, for a commit or else for an election.
+
+        Nodes are given by their positions in the header.
         """
         voters, old_voters = (tuple(self.place[name] for name in group) for group in configuration)
         if self.commit_quorum is None:
@@ -96,8 +97,9 @@ def _of_size(voters: tuple[int, ...], size: int) -> tuple[frozenset[int], ...]:
 
 @functools.lru_cache(maxsize=64)
 def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[frozenset[int], ...]:
-    """The majorities of the voters, in a joint configuration each together with a majority of the
-    old voters.
+    """The majorities of the voters.
+
+    In a joint configuration, each is joined with a majority of the old voters.
     """
     new, old = (_of_size(group, len(group) // 2 + 1) for group in (voters, old_voters))
     return tuple(a | b for a, b in product(new, old)) if old_voters else new
@@ -106,8 +108,9 @@ def _quorums(voters: tuple[int, ...], old_voters: tuple[int, ...]) -> tuple[froz
 def forbidden_change(
     rule: str, name: str, index: int, old: Configuration, new: Configuration
 ) -> Reason:
-    """The sentence for a rule of the spec that forbids leader `name` to go from `old`, at `index`,
-    to `new`.
+    """The sentence for a rule that forbids leader `name` to go from `old` to `new`.
+
+    `old` is the configuration at `index`.
     """
     voters = listed(map(str, old.voters))
     if rule == "one change at a time":

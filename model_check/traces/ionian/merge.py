@@ -58,9 +58,7 @@ class _Log:
         self.taken += 1
 
     def explains(self, line: Line) -> bool:
-        """Whether the node's earlier lines,
-        and the message in this one, lead to what the line shows.
-        """
+        """Whether the node's earlier lines and this line's message lead to the state shown."""
         before, shown = self._last.get(line.node), line.state
         if before is None or shown is None or line.event == "receive":
             return True
@@ -105,9 +103,7 @@ def _in_order(logs: list[_Log], sent_later: set[Message]) -> Iterator[Fields]:
     sent: set[Message] = set()
 
     def waits(line: Line, log: _Log) -> tuple[int, float]:
-        """How strong the reason is to take other lines first,
-        and then the share of the log that was taken.
-        """
+        """How strongly other lines should come first, then the share of the log already taken."""
         is_early = (
             line.event == "receive" and line.message in sent_later and line.message not in sent
         )

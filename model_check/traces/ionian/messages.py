@@ -47,8 +47,9 @@ _RULES = {
 
 
 def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> TraceMismatch:
-    """The mismatch for a received message that no line has sent,
-    with the most similar message that was sent.
+    """The mismatch for a received message that no line has sent.
+
+    It shows the most similar message that was sent.
 
     Args:
         steps: The run of the spec.
@@ -76,9 +77,7 @@ def never_sent(steps: Steps, m: Message, sent_at: Mapping[Message, int]) -> Trac
 
 
 def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
-    """The mismatch for a message that its sender has no reason to send,
-    or has a reason to send with other values.
-    """
+    """The mismatch for a message that its sender has no reason to send with these values."""
     action, variable, sender = MAKERS[m.kind]
     conjunct, seen = f"message in self.{variable}", fields_of(steps, said)
     own = [
@@ -119,8 +118,9 @@ def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
 
 
 def never_led(steps: Steps, m: Message) -> TraceMismatch:
-    """The mismatch for a leader's message from a node that has not led the message's term since its
-    last start.
+    """The mismatch for a leader's message whose sender has not led the message's term.
+
+    Only the time since the sender's last start counts.
     """
     n, action = steps.nodes[m.source], MAKERS[m.kind][0]
     term, name = steps.run.peek("current_term", n), steps.name(m.source)
@@ -149,9 +149,7 @@ def beyond_commit_index(steps: Steps, m: Message, commit_index: int) -> TraceMis
 def never_in_log(
     steps: Steps, m: Message, said: AppendEntries, leadership: Leadership
 ) -> TraceMismatch:
-    """The mismatch for an AppendEntries that its sender could not create at any moment of
-    its term.
-    """
+    """The mismatch for an AppendEntries that its sender could never create in its term."""
     name, prev, last = steps.name(m.source), int(said.prev_log_index), int(said.entries.last)
     led, now = leadership.log, steps.run.peek("log", steps.nodes[m.source])
     if (torn := _torn(steps, m, said, led, now)) is not None:
@@ -195,8 +193,9 @@ def never_in_log(
 def _torn(
     steps: Steps, m: Message, said: AppendEntries, led: Sequence[Entry], now: Sequence[Entry]
 ) -> TraceMismatch | None:
-    """The mismatch if the sender's log changed while a thread read the entries:
-    the last ones are of another term's log.
+    """The mismatch if the sender's log changed while a thread read the entries.
+
+    The last entries then come from the log of another term.
     """
     prev, carried = int(said.prev_log_index), said.entries.entries
     good = next(
@@ -229,9 +228,7 @@ def _torn(
 def _replaced(
     steps: Steps, m: Message, said: AppendEntries, log: Sequence[Entry]
 ) -> TraceMismatch | None:
-    """The mismatch if another leader's message has replaced an entry that the sender
-    still sends.
-    """
+    """The mismatch if the sender still sends an entry that another leader has replaced."""
     different = next((i for i in said.entries.indices() if said.entries[i] != log[i - 1]), None)
     if different is None:
         return None

@@ -1,5 +1,6 @@
-"""Says why a line in Ionian's format is invalid, in Raft's terms:
-a forbidden step, or a wrong state.
+"""Says in Raft's terms why a line in Ionian's format is invalid.
+
+The line shows a forbidden step, or a wrong state.
 """
 
 from __future__ import annotations

@@ -79,8 +79,9 @@ class Restart:
         yield from self._learn_commit_index()
 
     def _learn_commit_index(self) -> Iterator[None]:
-        """Take each AppendEntries that may have left the commit index that was found,
-        as handled to its end.
+        """Try each AppendEntries that may have left the commit index that was found.
+
+        The request is taken as handled to its end.
         """
         run, least = self.steps.run, self.shown.commit_index
         if least <= run.peek("commit_index", self.node):
@@ -123,8 +124,9 @@ class Restart:
                 yield request
 
     def _crash(self, request: AppendEntries | None) -> None:
-        """Take the steps of a crash that left part of a request's entries,
-        or a whole snapshot, on the disk.
+        """Take the steps of a crash during a write.
+
+        The crash left part of a request's entries, or a whole snapshot, on the disk.
         """
         run, n, shown = self.steps.run, self.node, self.shown
         covered = shown.snapshot_index or 0
@@ -206,9 +208,7 @@ class Restart:
             self.steps.take("vote_in_silence", n, Term(shown.term), vote)
 
     def _may_be_found(self, term: int, voted_for: int | None) -> bool:
-        """Whether a request to the node,
-        or the node itself, may have left this term and vote on its disk.
-        """
+        """Whether the node, or a request to it, may have left this term and vote on its disk."""
         if self.steps.header.writes_logged:
             # A term may be written before the vote for it.
             return any(

@@ -1,5 +1,6 @@
-"""Explains a line in Ionian's format by steps of `spec/any_raft.py`:
-the received message, then the steps to the state shown.
+"""Explains a line in Ionian's format by steps of `spec/any_raft.py`.
+
+The first step handles the received message, and the others lead to the state shown.
 """
 
 from __future__ import annotations
@@ -140,9 +141,7 @@ class Steps:
         self.run = Run(self.run.protocol, State(tuple(variables), tuple(variables.values())))
 
     def _counted_before(self, leader: int, given: Mapping[int, GivenDisk]) -> int:
-        """The entry for whose commit a leader has needed its own copy before the trace began;
-        0 if there is none.
-        """
+        """The entry whose commit needed the leader's own copy before the trace began, or 0."""
         n, own = self.nodes[leader], given[leader]
         committed = min(
             max(disk.committed for disk in given.values() if disk.state.term <= own.state.term),
@@ -396,9 +395,7 @@ class Steps:
         return self._lead_to(line, said)
 
     def _readings(self, line: Line, said: Said) -> Iterator[Said]:
-        """How much of a message a node may handle:
-        all of it, its first entries, or only its term.
-        """
+        """How much of a message a node may handle: all, its first entries, or only its term."""
         yield said
         assert line.message is not None, "the line receives the message"
         last, partial = (
@@ -421,9 +418,7 @@ class Steps:
         yield None
 
     def _lead_to(self, line: Line, said: Said) -> None:
-        """Take the step that handles a message, if there is one,
-        and then the steps to the state shown.
-        """
+        """Take the step that handles a message, if any, and then the steps to the state shown."""
         action = "step" if line.message is None else HANDLERS[line.message.kind]
         if said is not None:
             assert line.message is not None, "a message is handled"

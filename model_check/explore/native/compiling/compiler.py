@@ -233,7 +233,9 @@ def _toolchain() -> str:
 
 @functools.lru_cache(maxsize=4)
 def _bytecode(source: str, file: str) -> CodeType:
-    """Searches of one spec often have the same program, since rules and properties are chosen as it
+    """The bytecode of a program, kept for the next search.
+
+    Searches of one spec often have the same program, since rules and properties are chosen as it
     runs.
     """
     return compile(source, file, "exec")

@@ -92,8 +92,9 @@ def move_prints(old, low, high, new, shard, new_size):
 
 
 def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, notes):
-    """Reduce the steps of one state, which are the rows from `first` on: remove their dead
-    messages, and move the rows together.
+    """Remove the dead messages from the steps of one state, and move their rows together.
+
+    These steps are the rows from `first` on.
 
     If a step then only adds messages, it is the only one that stays. Most steps change nothing;
     these have no dead messages.
@@ -277,8 +278,9 @@ def read_ahead(prints, low, high, table, shards, shard_size):
 
 
 def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras):
-    """List those of the rows low..high-1 that change the state, and that this worker has not found
-    lately. Returns their number.
+    """List the rows in low..high-1 that change the state and are not recent, and count them.
+
+    A row is recent if this worker has found it lately.
 
     Most duplicates are found in `recent`, which fits a core's cache. The loop has no branch that is
     hard to predict.
@@ -493,8 +495,9 @@ def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
 
 
 def describe(rows, offsets, prints, truth, notes):
-    """For the graph: write the fingerprints of some states, and the truth of the temporal
-    properties' predicates in them.
+    """Write what the graph needs to know of some states.
+
+    It needs their fingerprints, and the truth of the temporal properties' predicates in them.
     """
     at = 0
     for k in range(prints.size):

@@ -1,5 +1,6 @@
-"""Functions that every generated program uses: hashing, the table of fingerprints, and the tail of
-a row.
+"""Functions that every generated program uses.
+
+They hash, and they handle the table of fingerprints and the tail of a row.
 
 They work on arrays, and are compiled into the program that calls them. With IONIAN_PROGRAM=python
 they run as Python, for debugging. A greater fingerprint has a later place in its shard, so the
@@ -276,8 +277,9 @@ def number_states(prints, pairs):
 
 
 def pair_of(pairs, wanted):
-    """The place of a fingerprint in the table of `number_states`, or the empty place where it
-    belongs.
+    """The place of a fingerprint in the table of `number_states`.
+
+    A new fingerprint gets the empty place where it belongs.
     """
     at = 2 * home(wanted, pairs.size >> 1)
     while pairs[at] != wanted and pairs[at] != 0:

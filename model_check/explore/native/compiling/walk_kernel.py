@@ -103,8 +103,9 @@ def guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way,
 def choose(
     row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, length
 ):
-    """Choose a step at random: first an action that has a step which changes the state, then one of
-    these steps.
+    """Choose a random step that changes the state.
+
+    First an action with such a step is chosen, and then one of these steps.
 
     Returns the number of the step in the batch, or NONE if no step changes the state.
     """

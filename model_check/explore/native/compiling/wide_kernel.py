@@ -1,5 +1,6 @@
-"""The further loops of a search on disk or on many machines: look-ups of old fingerprints, which
-have 96 bits.
+"""The loops that look up old fingerprints, for a search on disk or on many machines.
+
+These fingerprints have 96 bits.
 
 A *sieve* is a Bloom filter with three bits in one word. It holds the fingerprints of one level.
 About one in a hundred others passes it.

@@ -59,8 +59,9 @@ def write_actions(
 
 
 class ActionTranslator(Translator):
-    """Writes one action: loops over its parameters, guards in the outermost loop that binds what
-    they read, then effects.
+    """Writes one action: the loops over its parameters, its guards, then its effects.
+
+    A guard stands in the outermost loop that binds what it reads.
     """
 
     def __init__(self, writer: Writer, number: int, fair: Declaration | None) -> None:
@@ -100,9 +101,7 @@ class ActionTranslator(Translator):
         self.writer.line(f"notes[{ROWS}] += 1")
 
     def _origin(self) -> str:
-        """The code for the origin of a row: the state, the position of the step, its label, and the
-        action.
-        """
+        """The code for a row's origin: the state, and the step's position, label and action."""
         label = "0"
         if self.fair is not None:
             for name, size in self.fair.parameters:
@@ -290,9 +289,7 @@ class ActionTranslator(Translator):
             self._change(slot, "C[C.size - 1 - j]", adds=operator != "-")
 
     def _keep(self, count: str, word: str) -> None:
-        """Keep a word at the far end of the successors' array, if that array and the row have room
-        for it.
-        """
+        """Keep a word at the far end of the successors' array, if it and the row have room."""
         self.writer.when(
             f"c + {self.layout.fixed_words + SLACK + 2} + m + 2 * {count} >= C.size",
             f"notes[{FULL}] = 1",

@@ -90,8 +90,9 @@ class Program:
 
     @property
     def fates(self) -> list[int]:
-        """The tables of dead messages for the rules in force: the words of `notes` after
-        the masks.
+        """The tables of dead messages for the rules in force.
+
+        They are the words of `notes` after the masks.
         """
         return tables(self.layout, self.reduction.receipts)
 
@@ -177,8 +178,10 @@ class Program:
             self.writer.when(f"{wanted} and not {test}", f"return {i}")
 
     def _note_end(self) -> None:
-        """Write `note_end`: a state without steps is counted as an end of the scope, or noted as a
-        deadlock, unless the spec may end there.
+        """Write `note_end`, which handles a state without steps.
+
+        Unless the spec may end there, the state counts as an end of the scope, or is noted as a
+        deadlock.
         """
         define(self.writer, "note_end(S, o, n, p, notes, EV)")
         meant = map(_call, self.protocol.ir.of_kind("may_end"))
@@ -202,9 +205,7 @@ class Program:
         self.writer.line(f"    EV[{2 * len(actions) + 1}] = p + 1")
 
     def _truth(self) -> None:
-        """Write `truth_of`: it fills a state's row of `Graph.truth`, which begins
-        at `truth[at]`.
-        """
+        """Write `truth_of`, which fills a state's row of `Graph.truth` from `truth[at]` on."""
         define(self.writer, "truth_of(S, o, n, notes, truth, at)")
         check_ranges(self.layout, temporal(self.protocol))
         translator = Translator(self.writer, BEFORE)

@@ -1,5 +1,6 @@
-"""Writes the functions that remove dead messages from a row
-(`model_check/explore/reduction/dead_messages.py`).
+"""Writes the functions that remove dead messages from a row.
+
+`model_check/explore/reduction/dead_messages.py` finds out which messages are dead.
 
 The tables depend on the rules removed. So they are data in `notes`, after the masks, and one
 program serves all rules. For each receipt in order, `notes` has its answers (the number of the
@@ -53,8 +54,9 @@ def answer_code(layout: Layout, type_: Type, value: Any) -> int:
 
 
 def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None = None) -> None:
-    """Write `forget(C, c, m, th, notes)`: it removes dead messages from a row, and returns the
-    tail's new length and hash.
+    """Write `forget(C, c, m, th, notes)`, which removes dead messages from a row.
+
+    That function returns the tail's new length and hash.
 
     Answers may also be in the `others`, whose functions `gone_VARIABLE` the caller writes.
     """
@@ -72,8 +74,9 @@ def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None
 
 
 class _Gone:
-    """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`: whether the message with code x is
-    dead.
+    """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`.
+
+    That function says whether the message with code x is dead.
     """
 
     def __init__(self, writer: Writer, variable: str, receipts: Receipts) -> None:
@@ -102,9 +105,7 @@ class _Gone:
                 self._answered(receipt, offset)
 
     def _answered(self, receipt: Receipt, offset: int) -> None:
-        """Write the case ANSWERED: the message is live unless the answer has been sent, or is dead
-        itself.
-        """
+        """Write the case ANSWERED: the message is live unless its answer is sent or dead."""
         self.writer.line(f"a = {offset} + 2 * (fate - {ANSWERED})")
         names = list(self.layout.slots)
         for variable in dict.fromkeys(v for v, _ in receipt.answers):

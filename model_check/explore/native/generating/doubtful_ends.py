@@ -1,5 +1,4 @@
-"""Marks the states without steps in which only CPython can tell a deadlock from an end of the
-scope.
+"""Marks the states without steps where only CPython can tell a deadlock from the scope's end.
 
 In such a state, each step that leaves the scope still has a guard ahead (`behaviour/edge.py`).
 The marks are bits at the end of a worker's notes, one for each state of a slice.

@@ -1,5 +1,7 @@
-"""Lines of generated code: indentation, fresh names, constant tables, and the places of expressions
-that may have no value.
+"""Collects the lines of generated code.
+
+It keeps the indentation, fresh names, constant tables, and the places of expressions that may have
+no value.
 """
 
 from __future__ import annotations
@@ -21,9 +23,7 @@ for deadlocks.
 
 @dataclass(frozen=True)
 class Row:
-    """The place of a state in the generated code: array, offset of its first word, length of its
-    tail.
-    """
+    """Where generated code finds a state: array, offset of the first word, length of the tail."""
 
     array: str
     offset: str
@@ -82,8 +82,9 @@ class Writer:
         self.leaves = self.leaves or before
 
     def leave(self) -> None:
-        """End the action, which has failed here: leave the innermost loop, or go on with the next
-        arguments.
+        """End the action, which has failed here.
+
+        The code leaves the innermost loop, or goes on with the next arguments.
         """
         if self.loops:
             self.leaves = True

@@ -91,8 +91,9 @@ class Translator(Values):
         )
 
     def _any_by_field(self, tests: ByField) -> str:
-        """`any` over a set of records, some of whose fields are given: masks select the members
-        with these fields.
+        """Translate `any` over a set of records, some of whose fields are given.
+
+        Masks select the members with these fields.
         """
         binder = tests.binder
         assert (
@@ -226,8 +227,9 @@ class Translator(Values):
             yield
 
     def range_of(self, domain: ir.Domain) -> int | str:
-        """The number of a domain's elements; for positions, the source of both ends of
-        their range.
+        """The number of a domain's elements.
+
+        For positions, it is the source of both ends of their range.
         """
         match domain:
             case ir.SortDomain(type=type_):

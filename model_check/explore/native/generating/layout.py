@@ -1,5 +1,6 @@
-"""The layout of a state in memory: each value is a packed code, each variable a bit field in a few
-63-bit words.
+"""The layout of a state in memory.
+
+Each value is a packed code, and each variable is a bit field in a few 63-bit words.
 
 A *code* is a non-negative integer. Its width depends only on the type. Codes of one type are in the
 order of `sort_key`.
@@ -196,8 +197,9 @@ class Layout:
         return bits
 
     def values(self, type_: Type) -> int:
-        """The number of values of a type; 0 if they have no ranks, because the type contains a
-        sequence or a large set.
+        """The number of values of a type, or 0 if they have no ranks.
+
+        They have none if the type contains a sequence or a large set.
         """
         match type_:
             case SortType() | EnumType() | BoolType():
@@ -271,9 +273,7 @@ class Layout:
         self._share(shared)
 
     def _share(self, shared: list[Slot]) -> None:
-        """Pack the variables that fit in one word each, widest first, into as few words as
-        possible.
-        """
+        """Pack the one-word variables into as few words as possible, the widest first."""
         used: list[int] = []
         for slot in sorted(shared, key=lambda s: -s.width * s.count):
             bits = slot.width * slot.count

@@ -1,5 +1,4 @@
-"""Compiles a refinement mapping: is each step of the protocol a step of the abstract one, or a
-stutter?
+"""Compiles the check that each step is a step of the abstract protocol, or a stutter.
 
 The program has the functions of both protocols; those of the abstract one have the prefix `abs_`.
 `image(S, o, n, A)` writes the abstract row of a concrete one. A step is allowed if both images are

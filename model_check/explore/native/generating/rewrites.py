@@ -1,5 +1,6 @@
-"""Rewrites formulas before translation: moves negation inwards, finds tests on fields, and replaces
-calls of helpers by their bodies.
+"""Rewrites formulas before they are translated.
+
+It moves negation inwards, finds tests on fields, and replaces calls of helpers by their bodies.
 """
 
 from __future__ import annotations
@@ -13,8 +14,9 @@ from spec.language.types import BOOL, RecordType, SetType
 
 @dataclass(frozen=True)
 class ByField:
-    """The parts of `any(test for member in set)`: fields that must equal given values, then the
-    remaining tests.
+    """The parts of `any(test for member in set)`.
+
+    `given` has the fields that must equal given values, and `rest` has the remaining tests.
     """
 
     binder: ir.Binder
@@ -44,8 +46,9 @@ def negation(e: ir.Expr) -> ir.Expr:
 
 
 def by_field(binder: ir.Binder, body: ir.Expr) -> ByField | None:
-    """The leading tests `member.field == value` of an `any`, with values that do not depend on the
-    member; None if there are none.
+    """The leading tests `member.field == value` of an `any`, or None if there are none.
+
+    The values must not depend on the member.
 
     Only leading tests count, and only values that are always defined. So the result cannot depend
     on what CPython would not evaluate.

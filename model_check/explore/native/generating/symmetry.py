@@ -58,8 +58,10 @@ def symmetric_sorts(layout: Layout) -> list[SortType]:
 
 
 def print_function(writer: Writer, symmetry: bool, wide: bool) -> None:
-    """Write `print_of(C, c, m, th)`, the fingerprint of a row or, with symmetry, of its orbit; and
-    `extra_of(C, c, m)`, its extra bits.
+    """Write `print_of(C, c, m, th)` and `extra_of(C, c, m)`.
+
+    The first gives the fingerprint of a row or, with symmetry, of its orbit. The second gives the
+    fingerprint's extra bits.
     """
     Orbit(writer, symmetric_sorts(writer.layout) if symmetry else []).write_prints(wide)
 
@@ -98,8 +100,9 @@ class Orbit:
         )
 
     def write(self) -> None:
-        """Write `image_print` (the fingerprint under one permutation of each sort), the signatures,
-        and `orbit_print`.
+        """Write `image_print`, the signatures, and `orbit_print`.
+
+        `image_print` is the fingerprint under one permutation of each sort.
         """
         self.write_permuters()
         if separable(self.layout, self.sorts[0]):
@@ -316,9 +319,7 @@ class Orbit:
         line("return least if least != np.uint64(0) else np.uint64(1)")
 
     def _untie_twins(self, size: int) -> None:
-        """If three elements have one signature: keep only the ties of groups that are not all
-        twins.
-        """
+        """Drop the ties of groups that are all twins, if three elements have one signature."""
         line, block = self.writer.line, self.writer.block
         others = "".join(f"PERMS_{i}[0], " for i in range(1, len(self.sorts)))
         image = f"image_print(C, c, m, th, salt, p0, {others}R)"

@@ -1,5 +1,6 @@
-"""Translates IR expressions without binders to Python source over codes: values, records,
-sequences, state variables, sets.
+"""Translates IR expressions without binders to Python source over codes.
+
+This covers values, records, sequences, state variables and sets.
 
 `value` returns the source of an expression. Before that, it writes the statements that the
 expression needs, such as checks that it has a value. They stand in the branches in which CPython
@@ -37,9 +38,7 @@ _FOR_A_SET = "build no set: go through its members with `any`, `all` or `sum`"
 
 
 class Values:
-    """Translates expressions without binders in one context: the rows of the states, and the names
-    of locals.
-    """
+    """Translates expressions without binders, given the states' rows and the names of locals."""
 
     def __init__(self, writer: Writer, now: Row, after: Row | None = None) -> None:
         self.writer, self.layout = writer, writer.layout
@@ -116,9 +115,7 @@ class Values:
         return f"({name} != 1)" if e.type == BOOL else f"({name} - 1)"
 
     def _undefined_if(self, condition: str, place: ir.Place, instead: str) -> None:
-        """Note an expression without a value, and continue with a value that keeps the code within
-        bounds.
-        """
+        """Note an expression without a value, and go on with one that keeps the code in bounds."""
         with self.writer.block(f"if {condition}:"):
             noted = f"notes[{UNDEFINED}]"
             self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.number(place)}")
@@ -470,9 +467,7 @@ class Values:
         return bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
 
     def place_of(self, keys: list[str], slot: Slot) -> tuple[str, str | int]:
-        """Source of the word and the lowest bit of an entry of a map variable (or of a
-        plain one).
-        """
+        """The source of the word and the lowest bit of a map's entry, or of a plain variable."""
         index = self.index(keys, slot.variable.keys)
         if not slot.per_word:
             return str(
@@ -494,9 +489,7 @@ class Values:
     # --- sets
 
     def _big_slot(self, e: ir.Expr) -> tuple[Slot, Row] | None:
-        """The slot and the row of a set variable that needs more than one word; None for other
-        expressions.
-        """
+        """The slot and the row of a set variable that needs more than one word, or else None."""
         if (
             isinstance(e, ir.Read)
             and not e.keys

@@ -1,6 +1,4 @@
-"""The parts that native search and native random walks share: the compiled program, and the
-decoding of rows.
-"""
+"""What native search and random walks share: the compiled program, and the decoding of rows."""
 
 from __future__ import annotations
 
@@ -36,8 +34,9 @@ FIRST_SLICE = 16
 
 @contextmanager
 def generating() -> Iterator[None]:
-    """Turn any failure to generate or compile code into NotCompilable, so that the interpreter
-    answers.
+    """Turn any failure to generate or compile code into NotCompilable.
+
+    The interpreter then answers instead.
     """
     try:
         yield
@@ -82,8 +81,10 @@ class Engine:
             loops()
 
     def _masks(self) -> tuple[int, ...]:
-        """Bit masks of the rules removed, and of the state properties, step properties and
-        constraints wanted. Bits are numbers in the program.
+        """The bit masks of what is removed and what is wanted.
+
+        They select the removed rules, then the wanted state properties, step properties and
+        constraints. Each has the bit of its number in the program.
         """
 
         def mask(names: list[str], wanted: Callable[[str], bool]) -> int:
@@ -113,9 +114,7 @@ class Engine:
         return notes
 
     def tries_of_its_own(self) -> Words:
-        """New counts of argument tuples for a worker, with room for what `kernel.py` notes after
-        them.
-        """
+        """New counts of argument tuples for a worker, with room after them for `kernel.py`."""
         return padded(2 * len(self.actions) + 2)
 
     def clear(self, notes: Words) -> None:
@@ -138,8 +137,10 @@ class Engine:
         return self.layout.unpack_state([int(x) for x in row])
 
     def bad(self, notes: Words) -> tuple[int, str] | None:
-        """The first violation in the notes: its place (parent << 16 | position of the step) and the
-        property. Steps come before states.
+        """The place and the property of the first violation in the notes.
+
+        A place has the step's position in its low 16 bits, and the parent above them. Steps come
+        before states.
         """
         found: list[tuple[int, int, str]] = []
         if notes[kernel.STEP_BAD] != kernel.NONE:
@@ -229,8 +230,9 @@ def _stop(of_workers: WeakValueDictionary[int, Words]) -> None:
 
 
 class BatchLimit:
-    """The number of states that compiled code processes in one call: limited, and chosen to take
-    about half a second.
+    """The number of states that compiled code processes in one call.
+
+    It has an upper limit, and is chosen so that a call takes about half a second.
 
     During a call, nothing handles Ctrl-C, progress or the memory limit. At a large scope, a single
     state may take a worker long.
@@ -252,8 +254,9 @@ class BatchLimit:
 
 
 class Batch:
-    """Buffers for the successors of one or more states: rows, offsets, hashes of the tails (later
-    fingerprints), and their origins.
+    """Buffers for the successors of one or more states.
+
+    They hold rows, offsets, hashes of the tails and origins. Fingerprints later replace the hashes.
     """
 
     def __init__(self, words: int, rows: int) -> None:

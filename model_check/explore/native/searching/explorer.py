@@ -183,9 +183,7 @@ class Explorer(Engine):
         )  # fmt: skip
 
     def run(self) -> Outcome:
-        """Explore level by level until there are no new states, a property is violated, or a limit
-        is reached.
-        """
+        """Explore level by level, up to the last new state, a violation or a limit."""
         self.began = time.perf_counter()
         with ThreadPoolExecutor(self.workers) as pool:
             self.pool = pool
@@ -319,9 +317,7 @@ class Explorer(Engine):
     # --- what a search on disk, or for liveness, does in another way
 
     def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
-        """Keep the new states that a worker has found in a slice, and the number of children of
-        each parent.
-        """
+        """Keep the new states that a worker found in a slice, and each parent's child count."""
         self.links.children.append(children)
         self.links.positions.append(b.positions[: int(b.notes[kernel.ACCEPTED])].copy())
         if found is not None:
@@ -535,8 +531,9 @@ class Explorer(Engine):
     # --- limits, progress, report
 
     def _look(self) -> None:
-        """Report progress, and end the search at a limit: of time, or of memory if the next slice
-        would need more.
+        """Report progress, and end the search at a limit of time or memory.
+
+        The memory limit is reached as soon as the next slice would exceed it.
         """
         # Loops are optimized while the search runs. That is compiling, not exploring.
         paused = self.code.compile_seconds - self.compiled_for
@@ -574,8 +571,9 @@ class Explorer(Engine):
             )
 
     def _most_found(self) -> int:
-        """The number of fingerprints that the next slice may enter: what fits the buffers, or with
-        several workers what the last slice found.
+        """The number of fingerprints that the next slice may enter.
+
+        With one worker, it is what fits the buffers. With several, it is what the last slice found.
         """
         return (
             len(self.buffers[0].found_meta)

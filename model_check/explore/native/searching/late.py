@@ -1,5 +1,6 @@
-"""An explorer that learns at the end of a level which of the states it found are new: a disk or
-another machine knows the older ones.
+"""An explorer that learns only at the end of a level which of its states are new.
+
+A disk or another machine knows the older states.
 """
 
 from __future__ import annotations
@@ -79,8 +80,9 @@ class LateExplorer(Explorer):
         return digest([self.program.source.encode(), repr(self.masks).encode()])
 
     def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
-        """Keep what a worker has found until the end of the level: on disk, if there is a folder
-        and a third of the memory is in use.
+        """Keep what a worker has found until the end of the level.
+
+        It goes to disk if there is a folder, and a third of the memory is in use.
         """
         count, kept = int(b.notes[kernel.FOUND]), int(b.notes[kernel.ACCEPTED])
         new = b.accepted[:count]

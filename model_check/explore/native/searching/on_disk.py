@@ -51,9 +51,7 @@ def asked_for(protocol: Protocol, options: Options) -> dict[str, Any]:
 
 
 class Resumable(LateExplorer):
-    """A search that begins at the newest checkpoint in the folder of `options.save`, if there is
-    one.
-    """
+    """A search that begins at the newest checkpoint, if any, in the folder of `options.save`."""
 
     checkpoints: Checkpoints | None = None
     upgrade: Upgrade | None = None
@@ -79,9 +77,7 @@ class Resumable(LateExplorer):
         return self.earlier + super().seconds()
 
     def enter(self) -> None:
-        """Enter the first states, then take over the figures and the frontier of the newest
-        checkpoint.
-        """
+        """Enter the first states, then take over the newest checkpoint's figures and frontier."""
         super().enter()
         self.first_prints = np.sort(self.table.all())
         if self.options.save is None:

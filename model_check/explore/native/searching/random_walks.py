@@ -1,5 +1,6 @@
-"""Native random walks: compiled code chooses and checks the same steps as the interpreter
-(`model_check/explore/random_walks.py`).
+"""Random walks in compiled code.
+
+They choose and check the same steps as the interpreter (`model_check/explore/random_walks.py`).
 """
 
 from __future__ import annotations
@@ -119,8 +120,9 @@ class _Walks(Engine):
         self.table.room_for(1)
 
     def _raise_undefined(self) -> None:
-        """Repeat the present walk with the interpreter, which raises the error for an expression
-        without a value.
+        """Raise the error for an expression without a value, if the walk has met one.
+
+        The interpreter repeats the walk, and so produces the message.
         """
         if not self.notes[kernel.UNDEFINED]:
             return

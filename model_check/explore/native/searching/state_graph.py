@@ -1,5 +1,6 @@
-"""A native search that also keeps the graph for liveness (`model_check/explore/liveness/graph.py`):
-the same graph as the interpreter's.
+"""A native search that also keeps the graph for liveness.
+
+The graph is the same as the interpreter's (`model_check/explore/liveness/graph.py`).
 """
 
 from __future__ import annotations
@@ -89,8 +90,10 @@ class GraphExplorer(Explorer):
         self.outcome.sample = probe.run(None if self.without_value else compare_truth)
 
     def reserve(self) -> int:
-        """At the end, numbering the steps takes as much room again, and the search for loops needs
-        some for each state.
+        """The memory to keep free, including that for the end of the search.
+
+        Numbering the steps then takes as much room again, and the search for loops needs some for
+        each state.
         """
         return super().reserve() + (
             0 if self.needed else 16 * self.edge_count + 128 * self.table.count

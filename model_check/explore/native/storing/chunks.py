@@ -1,5 +1,6 @@
-"""What a search keeps of its states: the rows of a level, in chunks, and a link from each state to
-its parent.
+"""What a search keeps of its states.
+
+It keeps the rows of a level in chunks, and a link from each state to its parent.
 """
 
 from __future__ import annotations
@@ -171,8 +172,9 @@ def joined(chunks: list[Chunk]) -> Chunk:
 
 @dataclass
 class Links:
-    """For each state in breadth-first order: its number of children and its position among its
-    parent's successors.
+    """Each state's number of children, and its position among its parent's successors.
+
+    The states are in breadth-first order.
     """
 
     first: int = 0
@@ -180,9 +182,7 @@ class Links:
     positions: list[Positions | OnDisk] = field(default_factory=list)
 
     def path(self, state: int) -> tuple[int, ...]:
-        """The number of the first state, then the positions of the steps that lead to
-        this state.
-        """
+        """The number of the first state, then the position of each step up to this state."""
         steps: list[int] = []
         bounds = np.cumsum([0, *(len(p) for p in self.positions)])
         sums = np.cumsum([0, *(int(np.asarray(c).sum(dtype=np.int64)) for c in self.children)])

@@ -23,8 +23,9 @@ the system.
 
 
 class Places:
-    """The places of a table: pages straight from the system, which can go back to it piece by
-    piece.
+    """The places of a table, in pages that come straight from the system.
+
+    The pages can go back to the system piece by piece.
     """
 
     def __init__(self, count: int, wide: bool = False) -> None:

@@ -1,5 +1,6 @@
-"""The visited set of a search that may outgrow memory: fingerprints of 96 bits, and the search for
-them among those on disk.
+"""The visited set of a search that may outgrow memory.
+
+Its fingerprints have 96 bits, and are looked up among those on disk.
 """
 
 from __future__ import annotations
