@@ -160,7 +160,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def grants_keep_choosable(self) -> bool:
-        """A candidate at least as up to date as a node that acknowledged a choosable entry has it.
+        """If a node acknowledged a choosable entry, each candidate at least as up to date has it.
 
         "Up to date" is the comparison of section 5.4.1: the candidate's last term is later, or the
         last terms are equal and its log is at least as long (section 5.4.3, steps 6 and 7). Without
@@ -181,11 +181,12 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def counted_entries_are_agreed(self) -> bool:
-        """If a leader counts its term's entry on a quorum, later leaders share its log up to there.
+        """If a leader may commit an entry, later leaders have the same log up to this entry.
 
-        An entry counted on a quorum is choosable. So `advance_commit` may commit it and all entries
-        before it: every later leader has them already (`leaders_have_what_is_committed`). For
-        entries of earlier terms this is false (Figure 8).
+        A leader may commit an entry of its own term that it counts on a quorum. Such an entry is
+        choosable. So `advance_commit` may commit it and all entries before it: every later leader
+        has them already (`leaders_have_what_is_committed`). For entries of earlier terms this is
+        false (Figure 8).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
@@ -200,7 +201,7 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def append_entries_keep_choosable(self) -> bool:
-        """Up to a log's choosable entry, no AppendEntries from that term on conflicts with the log.
+        """If a log has a choosable entry, no AppendEntries from that term on conflicts up to there.
 
         So `handle_append_entries` removes neither the choosable entry nor an entry before it
         (`choosable_stays_in_logs`).
@@ -376,11 +377,12 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """Up to its term's entry counted on a quorum, a leader's log agrees with the committed log.
+        """If a leader may commit an entry, its log up to there agrees with all committed entries.
 
-        The leader also commits all entries before the counted one, and another leader may have
-        committed some of them already. Without this lemma, `advance_commit` could commit two
-        different entries at one index, and `state_machine_safety` would break.
+        A leader may commit an entry of its own term that it counts on a quorum. The leader also
+        commits all entries before the counted one, and another leader may have committed some of
+        them already. Without this lemma, `advance_commit` could commit two different entries at one
+        index, and `state_machine_safety` would break.
         """
         return all(
             self.log[n][k] == self.committed[k]

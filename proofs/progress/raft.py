@@ -189,6 +189,8 @@ class RaftProgress(Given):
     def once_faults_end(self, old: Term, index: Index, live: Quorum[Node]) -> tuple[bool, bool]:
         """With PreVote and opening entries, a live quorum gets a leader that commits its whole log.
 
+        An opening entry is the one with which a leader begins its term.
+
         The theorem holds for each index, and from each state. So it also covers a command that the
         leader takes later.
         """
