@@ -4,4 +4,5 @@
 - `lines.py`: the claims and the waiters of one lock or queue, within the store.
 - `access.py`: the same calls for a replica and for a client.
 - `claiming.py`: takes, keeps and withdraws a claim. `guard.py`: ends the block of a lost one.
+- `awaited.py`: finds the tasks that such a block waits for.
 """

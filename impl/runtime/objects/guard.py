@@ -2,6 +2,7 @@
 
 One cancellation is not enough. A block may catch it, and Python 3.11's `wait_for` drops one that
 arrives just when its work has ended. So a loss lasts: the task is cancelled until it has left.
+The tasks that it waits for do its work, so they are cancelled until they have ended, too.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ import asyncio
 from typing import Self
 
 from impl.runtime.errors import ClaimLost
+from impl.runtime.objects.awaited import with_awaited
 from impl.runtime.system.present import system
 
 _WORK_SHARE = 0.85
@@ -38,7 +40,9 @@ class Guard:
         self._sent_at = sent_at
         self._error = error
         self._earlier_cancellations = task.cancelling()
-        self._cancellations = 0
+        self._cancellations = self._rounds = 0
+        self._has_left = False
+        self._awaited: list[asyncio.Task[object]] = []
 
     def __enter__(self) -> Self:
         self._timer: asyncio.Handle = self._loop.call_later(self._left(_WORK_SHARE), self._warn)
@@ -48,6 +52,8 @@ class Guard:
         self._timer.cancel()
         if not self.is_lost:
             return
+        self._has_left = True
+        self.lose()  # `gather` and `wait_for` may leave their tasks behind
         for _ in range(self._cancellations):
             self._task.uncancel()
         if error is None or isinstance(error, Exception):
@@ -72,9 +78,12 @@ class Guard:
         """Another process may have the claim already."""
         self._timer.cancel()
         self._cancel()
-        if self._task.done():  # it has left the block open, as within a generator
+        for task in self._awaited:
+            task.cancel()
+        if self._has_left and not self._awaited:
             return
-        if self._cancellations % _BURST:
+        self._rounds += 1
+        if self._rounds % _BURST:
             self._timer = self._loop.call_soon(self.lose)
         else:
             self._timer = self._loop.call_later(_PAUSE, self.lose)
@@ -85,8 +94,12 @@ class Guard:
 
     def _cancel(self) -> None:
         self.is_lost = True
-        self._cancellations += 1
-        self._task.cancel()
+        self._has_left |= self._task.done()  # it may leave the block open, as within a generator
+        waiters = self._awaited if self._has_left else [self._task, *self._awaited]
+        self._awaited = [task for task in with_awaited(waiters) if task is not self._task]
+        if not self._has_left:
+            self._cancellations += 1
+            self._task.cancel()
 
     def _left(self, share: float) -> float:
         return self._sent_at + share * self._seconds - system().uptime()

@@ -156,6 +156,49 @@ async def test_a_loss_ends_any_block_in_time(virtual, block):
     assert await virtual.timed(home.run(work)) < 10.1
 
 
+async def in_a_group(work):
+    async with asyncio.TaskGroup() as group:
+        group.create_task(work)
+        await asyncio.sleep(100)
+
+
+async def gathered(work):
+    await asyncio.gather(work, asyncio.sleep(100))
+
+
+async def limited(work):
+    await asyncio.wait_for(work, 100)
+
+
+async def nested(work):
+    await limited(gathered(in_a_group(work)))
+
+
+@pytest.mark.parametrize("run", [in_a_group, gathered, limited, nested, asyncio.shield])
+@in_virtual_time
+async def test_a_loss_ends_the_tasks_that_a_block_waits_for(virtual, run):
+    ended = asyncio.Event()
+
+    async def stubborn():
+        with suppress(asyncio.CancelledError):
+            await asyncio.sleep(20)
+        try:
+            await asyncio.sleep(20)
+        finally:
+            ended.set()
+
+    async def work(home):
+        with pytest.raises(ClaimLost):  # noqa: PT012
+            async with Lock(home, "lock").hold():
+                virtual.cut(2)
+                await run(stubborn())
+        await ended.wait()
+
+    home, _ = await homes(virtual, by_client=False)
+    seconds = await virtual.timed(home.run(work))
+    assert seconds >= 40 if run is asyncio.shield else seconds < 9.1
+
+
 @in_virtual_time
 async def test_a_timeout_holds_at_a_node_that_is_cut_off(virtual):
     home, _ = await homes(virtual, by_client=False)
