@@ -2,38 +2,71 @@
 
 from __future__ import annotations
 
+import builtins
 import dataclasses
+import dis
 import sys
 from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from datetime import timedelta
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
+from enum import EnumType
 from functools import cached_property
 from inspect import get_annotations
 from types import CodeType, FunctionType
-from typing import Any, get_type_hints
+from typing import Any, get_origin, get_type_hints
+from uuid import UUID
 
 _EXACT = frozenset({int, str, bytes})
 _CONTAINERS = (list, dict, set, tuple, frozenset, deque, Counter, OrderedDict)
-_FIXED_FACTORIES = (*_CONTAINERS, str, bytes, int, float, bool, Decimal, timedelta)
+_SCALARS = (str, bytes, int, float, bool, Decimal, UUID, date, datetime, time, timedelta)
+_PURE_CLASSES = (*_CONTAINERS, *_SCALARS)
 
 
 def is_fixed(factory: Any) -> bool:
-    """Whether a factory of defaults gives the same value on all nodes."""
-    if type(factory) is FunctionType:
-        return _is_literal(factory.__code__)
-    if not isinstance(factory, type) or not dataclasses.is_dataclass(factory):
-        return factory in _FIXED_FACTORIES
-    own: Any = factory
-    runs_code = hasattr(own, "__post_init__") or not own.__dataclass_params__.init
-    return not runs_code and len(fixed_defaults(own)) == len(dataclasses.fields(own))
+    """Tell whether a factory of defaults gives the same value on all nodes."""
+    if not _is_pure(factory, ()):
+        return False
+    try:
+        factory()
+    except Exception:  # the program may never use this default
+        return False
+    return True
 
 
-def _is_literal(code: CodeType) -> bool:
-    """Whether a function can reach nothing but its constants, as `lambda: ["new"]`."""
-    has_names = code.co_names or code.co_freevars or code.co_varnames
-    return not has_names and CodeType not in map(type, code.co_consts)
+def _is_pure(maker: object, callers: tuple[object, ...]) -> bool:
+    """Tell whether what a class or a function returns depends on its arguments alone."""
+    maker = get_origin(maker) or maker  # as for `list[str]`
+    if not callable(maker):
+        return False
+    if maker in callers or maker in _PURE_CLASSES or isinstance(maker, EnumType):
+        return True
+    callers = (*callers, maker)
+    if type(maker) is FunctionType:
+        return _names_only_pure(maker, callers)
+    if not isinstance(maker, type) or not dataclasses.is_dataclass(maker):
+        return False
+    if hasattr(maker, "__post_init__") or not maker.__dataclass_params__.init:  # type: ignore[attr-defined]
+        return False
+    factories = [field.default_factory for field in dataclasses.fields(maker)]
+    return all(each is dataclasses.MISSING or _is_pure(each, callers) for each in factories)
+
+
+def _names_only_pure(function: FunctionType, callers: tuple[object, ...]) -> bool:
+    """Accept `lambda: [Money(0, Currency.EUR)]`, but no variable, and no method such as `now`."""
+    code = function.__code__
+    if code.co_varnames or code.co_freevars or CodeType in map(type, code.co_consts):
+        return False
+    named: object = None
+    for step in dis.get_instructions(code):
+        if step.opname == "LOAD_GLOBAL":
+            named = function.__globals__.get(step.argval, getattr(builtins, step.argval, None))
+            if not _is_pure(named, callers):
+                return False
+        elif step.opcode in dis.hasname and step.argval not in getattr(named, "__members__", ()):
+            return False
+    return True
 
 
 def fixed_defaults(kind: Any) -> dict[str, Callable[[], object]]:

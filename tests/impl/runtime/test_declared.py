@@ -182,6 +182,44 @@ def test_a_class_may_gain_fields_with_fixed_defaults():
             read_as(*fields)
 
 
+@dataclass
+class Price:
+    amount: Decimal
+    former: object = field(default_factory=lambda: Price(Decimal(0), None))
+
+
+@dataclass
+class Stamped:
+    id: UUID = field(default_factory=uuid4)
+
+
+def gaining(factory):
+    first = make_dataclass("Note", [])
+    second = make_dataclass("Note", [("new", object, field(default_factory=factory))])
+    return first, second
+
+
+@pytest.mark.parametrize(
+    "factory",
+    [list[str], lambda: {"a": set()}, lambda: [Urgency.LOW], lambda: Price(Decimal("0.50"))],
+)
+def test_a_factory_of_constants_is_a_fixed_default(factory):
+    first, second = gaining(factory)
+    old, new = Codec([first]), Codec([second, Price, Urgency])
+    assert new.decode(old.encode(first())) == second()
+    assert old.decode(new.encode(second())) == first()
+
+
+@pytest.mark.parametrize(
+    "factory",
+    [lambda: [uuid4()], lambda: [date.today()], lambda: [Stamped()], lambda: JOB, Stamped, Price],
+)
+def test_a_factory_that_may_vary_or_fail_is_no_fixed_default(factory):
+    first, second = gaining(factory)
+    with pytest.raises(Unreadable, match="new needs a fixed default"):
+        Codec([second]).decode(Codec([first]).encode(first()))
+
+
 class Jobs(Journal):
     replicated_types = (Job,)
 
