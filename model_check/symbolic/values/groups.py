@@ -49,7 +49,13 @@ class Group(Table):
     def __getitem__(self, index: Any) -> Any:
         if not self.is_rising:
             raise Undecided("a position in a tuple of unknown order has no model")
-        return [item for item in self][index + 0]  # noqa: C416  # `list` would ask for a length
+        return tuple(iter(self))[index]
+
+    def __add__(self, other: tuple[int, ...]) -> tuple[int, ...]:
+        return tuple(iter(self)) + other
+
+    def __radd__(self, other: tuple[int, ...]) -> tuple[int, ...]:
+        return other + tuple(iter(self))
 
     def __eq__(self, given: object) -> bool:
         other: Any = resolve(given)

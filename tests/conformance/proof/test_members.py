@@ -94,6 +94,9 @@ ELSEWHERE = [
     ("change_members, leading", "membership", "goal.voters == old_voters", "not has_new_voters"),
     ("ready, not leading", "membership", "at(committed.last_index)", "latest"),
     ("read, leading", "reads", "node.voters.nodes ==", "node.members.voters =="),
+    ("out_of_turn, not leading", "removal", "node.id in _known(node) and not", "not"),
+    ("ReadRequest, not leading", "removal", "= node.commit_index", "= node.log.last_index"),
+    ("ReadRequest, not leading", "removal", "at(index).nodes", "at(index).voters"),
     ("AppendEntries, leading", "log", "max(entries.commands) >", "entries.commands[0] >"),
 ]
 
@@ -113,6 +116,22 @@ def test_a_mistake_that_needs_a_long_log_is_open():
     with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
         (doubt,) = prove_calls("raft", "start" + SUFFIX, nodes=DEFAULT_NODES).doubts
     assert "finds each configuration in its storage" in doubt.reason
+
+
+@pytest.mark.long
+def test_a_summary_takes_only_the_keywords_of_the_real_function():
+    def outcome(keyword):
+        with edited(
+            Edit("raft.members", "has_members(commands:", "has_members(batch:"),
+            Edit("raft.members", "max(commands)", "max(commands := batch)"),
+            Edit("raft.core", "has_members(commands)", rarely.format(keyword)),
+        ):
+            return prove_calls("raft", "propose, not leading" + SUFFIX, nodes=DEFAULT_NODES)
+
+    rarely = "has_members({}=commands) if self.current_term == 6 else has_members(commands)"
+    assert outcome("commands").refuted
+    (proved,) = outcome("batch").proved
+    assert "impl.raft.members:has_members" in proved.executed, "a new name repeats the proof"
 
 
 CAUGHT_BY = {

@@ -9,8 +9,8 @@ from typing import cast
 from conformance.raft.proof.members import summaries
 from conformance.raft.proof.members.encoding import Flags, Groups, are_equal, is_marked
 from conformance.raft.proof.scope import RESERVED
+from impl.raft import Snapshot, removal
 from impl.raft import members as real
-from impl.raft import removal
 from impl.raft.members import MARK, Members
 from impl.raft.quorum import Voters
 from model_check.symbolic.code.live import EVERYTHING
@@ -143,4 +143,6 @@ def encoding(nodes: int) -> None:
 
 
 def _read(data: bytes) -> tuple[Members | None, bytes, bool]:
-    return real.members_in(data), real.without_members(data), bool(real._ENCODED.match(data))
+    parts, snapshot = (real.members_in(data), real.without_members(data)), Snapshot(1, 1, data)
+    now.run.claim("A snapshot reads its own data.", (snapshot.members, snapshot.state) == parts)
+    return *parts, bool(real._ENCODED.match(data))

@@ -12,6 +12,7 @@ from conformance.raft.proof.members.arbitrary import SceneWithMembers
 from conformance.raft.proof.members.encoding import Flags, are_equal, is_marked, rest_of
 from conformance.raft.proof.members.state import command_at, define_snapshot, spec_of
 from conformance.raft.proof.members.summaries import flags_of
+from conformance.raft.proof.world import term_at
 from impl.raft import Ready, Role, messages, removal
 from impl.raft.messages import Message
 from model_check.symbolic.proving.obligations import Refused
@@ -75,8 +76,20 @@ class JudgeOfMembers(Judge):
             super()._message(m, waits)
             return
         now.run.claim("A message names its sender.", m.sender == self.w.me)
-        if m.context is not removal.ANSWER:
+        if m.context is removal.ANSWER:
+            self._removal(m)
+        else:
             reads.answer(self.w, m.receiver, m.context, m.read_index)
+
+    def _removal(self, m: messages.ReadReply) -> None:
+        """The receiver may stop for good."""
+        mine, encoding, index = self.w.mine, self.scene.encoding, m.read_index
+        sentence = "A node is told of its removal only by a committed entry that leaves it out."
+        now.run.claim(sentence, all_of(index > 0, index <= mine.commit_index))
+        now.run.claim(sentence, m.term == term_at(mine.log, index))
+        nodes = encoding.groups(spec_of(self.w).members_at(index)).nodes
+        is_member = any_of(*map(all_of, nodes, flags_of(encoding.ids, (m.receiver,))))
+        now.run.claim(sentence, not_(is_member))
 
     # --- What the state machine gets
 

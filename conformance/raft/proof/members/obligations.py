@@ -12,13 +12,14 @@ from conformance.raft.proof import obligations, writes
 from conformance.raft.proof.judge import describe
 from conformance.raft.proof.members import contracts
 from conformance.raft.proof.members.arbitrary import SceneWithMembers
+from conformance.raft.proof.members.encoding import are_equal
 from conformance.raft.proof.members.invariant import uses_the_latest
 from conformance.raft.proof.members.judge import JudgeOfMembers
 from conformance.raft.proof.members.rounds import Changing, ChangingAndSending, Starting
 from conformance.raft.proof.members.row_contracts import configurations
 from conformance.raft.proof.members.scope import DEFAULT_IDS, SCOPE
 from conformance.raft.proof.members.state import spec_of
-from conformance.raft.proof.members.summaries import flags_of
+from conformance.raft.proof.members.summaries import deciding, flags_of
 from conformance.raft.proof.world import World
 from impl.raft import ProposalRefused, UsageError
 from model_check.symbolic.code.restarts import Restart
@@ -28,7 +29,7 @@ from model_check.symbolic.shapes import Among
 from model_check.symbolic.values.choices import one_of, resolve
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import all_of, any_of, flag, number
+from model_check.symbolic.values.terms import all_of, any_of, flag, implies, number
 
 Call = Callable[[World, JudgeOfMembers], None]
 
@@ -87,12 +88,23 @@ def out_of_turn(w: World, judge: JudgeOfMembers) -> None:
         now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
         judge.call(node.snapshot_data, index, judge.state_after(index))
     else:
-        for show in (repr, str):
-            judge.call(show, node)
-        names = "members", "voters", "quorum", "is_member"
-        told: list[Any] = [judge.call(getattr, node, name) for name in names]
-        is_right = judge.scene.encoding.agree(told[0], spec_of(w).members_at(w.mine.log.last))
-        now.run.claim("`members` is the latest configuration in the log.", is_right)
+        _questions(w, judge)
+
+
+def _questions(w: World, judge: JudgeOfMembers) -> None:
+    for show in (repr, str):
+        judge.call(show, w.node)
+    names = "members", "voters", "quorum", "is_member"
+    told: list[Any] = [judge.call(getattr, w.node, name) for name in names]
+    members, voters, quorum, is_member = told
+    encoding = judge.scene.encoding
+    is_right = encoding.agree(members, spec_of(w).members_at(w.mine.log.last))
+    now.run.claim("`members` is the latest configuration in the log.", is_right)
+    groups = encoding.groups(members)
+    has_them = are_equal([flags_of(encoding.ids, voters.nodes)], [deciding(groups)])
+    is_right = all_of(has_them, quorum == sum(groups.voters) // 2 + 1)
+    now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
+    now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))
 
 
 def start(nodes: int) -> None:

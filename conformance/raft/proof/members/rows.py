@@ -16,6 +16,7 @@ from conformance.raft.proof.members.encoding import is_marked
 from conformance.raft.proof.members.summaries import (
     AnyMembers,
     AnyVoters,
+    call_as,
     count_alike,
     own_attribute,
     string_in,
@@ -218,11 +219,8 @@ class _Summary(hooks.Trusted):
     name: str
 
     def __call__(self, *given: object, **named: object) -> object:
-        real = inspect.signature(getattr(Configurations, self.name))
-        bound = real.bind(Methods(self.table), *given, **named)
-        if bound.kwargs:
-            raise Undecided(f"these keywords of `{self.name}` have no model")
-        return getattr(Methods, self.name)(*bound.args)
+        real, summary = getattr(Configurations, self.name), getattr(Methods, self.name)
+        return call_as(real, summary, Methods(self.table), *given, **named)
 
 
 def _of(kind: type, value: Any) -> Any:

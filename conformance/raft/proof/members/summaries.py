@@ -5,10 +5,11 @@ Real tuples of ids would give a path for each configuration, and three ids have 
 
 from __future__ import annotations
 
+import inspect
 import operator
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
-from functools import reduce
+from functools import partial, reduce
 from itertools import combinations
 from types import BuiltinMethodType, FunctionType
 from typing import Any, cast
@@ -130,6 +131,19 @@ def own_attribute(cls: type, thing: object, name: str) -> object:
     if not isinstance(found, FunctionType):
         raise Undecided(f"`.{name}` of {cls.__name__} has no model")
     return _Bound(found, thing)
+
+
+def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: object) -> Any:
+    """Call a summary with the keywords of the real code. Its contract knows only positions."""
+    if named:
+        function = inspect.getattr_static(real, "__init__") if isinstance(real, type) else real
+        hooks.program.prepare(function)  # so a renamed parameter repeats this obligation
+        signature = inspect.signature(real)
+        signature.bind(*given, **named)
+        own = dict(zip(signature.parameters, inspect.signature(summary).parameters, strict=False))
+        _demand(named.keys() <= own.keys(), "only the parameters of its summary")
+        named = {own[name]: value for name, value in named.items()}
+    return summary(*given, **named)
 
 
 class AnyMembers(Term):
@@ -284,7 +298,6 @@ class OfMembers(Summaries):
         self.encoding = encoding
         self.functions: dict[int, Callable[..., Any]] = {
             id(Members): _members,
-            id(AnyMembers): _members,  # for `dataclasses.replace`
             id(Voters): _voters,
             id(members.members_in): _members_in,
             id(members.without_members): lambda data: rest_of(_string(data)),
@@ -294,8 +307,10 @@ class OfMembers(Summaries):
     def instead_of(self, function: object) -> Callable[..., Any] | None:
         """A method of a pattern is made anew for each use, so it has no lasting id."""
         if isinstance(function, BuiltinMethodType) and function == members._ENCODED.match:
-            return lambda data: _Match() if is_marked(_string(data)) else None
-        return self.functions.get(id(function))
+            return lambda data, /: _Match() if is_marked(_string(data)) else None
+        real = Members if function is AnyMembers else function  # for `dataclasses.replace`
+        summary = self.functions.get(id(real))
+        return None if summary is None else partial(call_as, real, summary)
 
     def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
         """Only marked strings sort after the mark. The contexts of a removal are never symbolic."""
