@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Collection, Sequence
 
 from model_check.traces.ionian.lines import ShownEntry
 from model_check.traces.reasons import Reason
@@ -14,14 +15,30 @@ IN_ORDER = "A node applies each committed entry once, in the order of the log (R
 ONLY_COMMITTED = "A node applies entries only up to its commitIndex (Raft, Figure 2, all servers)."
 
 
+def refuse_rewritten(log: Sequence[ShownEntry], proposed: Collection[str]) -> None:
+    """Raise IonianError if a log shows the clients' commands in another form.
+
+    They would pass for no-ops. Then a node could skip them unseen, and a sound cluster would seem
+    stuck. An encoded command is known only by this: no leader needs three different no-ops.
+    """
+    others = [(term, str(text)) for term, text in log if text and text not in proposed]
+    in_term = Counter(term for term, _ in set(others))
+    has_commands = any(text in proposed for _, text in log)
+    for term, text in reversed(others):
+        if any(command in text for command in proposed) or (in_term[term] > 2 and not has_commands):
+            fix = "pass each command to your Raft unchanged, and give it an entry of its own"
+            raise IonianError(f"the log has {text!r:.80}, which no client has sent; {fix}")
+
+
 class Applied:
     """The commands of one run. An entry that no client has sent is a no-op, and may be left out."""
 
     def __init__(self) -> None:
-        self.proposed: set[object] = set()
+        self.proposed: set[str] = set()
         self._log: list[ShownEntry] = []
         """The entries that some node has committed."""
         self._commands: list[object] = []
+        self._examined = 0
 
     def see_committed(self, log: Sequence[ShownEntry], commit_index: int) -> None:
         """Read the state of a node, which the spec has accepted."""
@@ -33,6 +50,9 @@ class Applied:
         self, name: str, applied: Sequence[object], log: Sequence[ShownEntry]
     ) -> Reason | None:
         """What is wrong with the commands that a node has applied. Raises IonianError."""
+        if self._examined < len(self._log):
+            refuse_rewritten(self._log[self._examined :], self.proposed)
+            self._examined = len(self._log)
         if applied == self._commands[: len(applied)]:
             return None
         own = self._without_no_ops(applied, log)

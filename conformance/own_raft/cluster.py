@@ -9,6 +9,7 @@ from typing import Any, ClassVar
 from conformance.judging.describe import node_names
 from conformance.judging.progress import Stuck, World, draw_world
 from conformance.making import cluster
+from conformance.own_raft.applied import refuse_rewritten
 from conformance.own_raft.checker import Checker
 from conformance.own_raft.host import ConnectionChanged, Host
 from conformance.own_raft.lives import begin_run
@@ -175,6 +176,14 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         )
 
     def _serves(self, world: World) -> bool:
+        try:
+            return self._serves_clients(world)
+        except Stuck:
+            for host in self.hosts.values():
+                refuse_rewritten([] if host.node is None else host.log(), self._proposed)
+            raise
+
+    def _serves_clients(self, world: World) -> bool:
         if self._settings.get("progress"):
             try:
                 return super()._serves(world) and self._applies()

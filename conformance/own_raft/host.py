@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from conformance.own_raft.harness.node import AsyncNode
+from conformance.own_raft.limits import limits_refused
 from conformance.own_raft.node import Disk, MakeNode, Node
 from conformance.own_raft.output import Transcript, Voice
 from conformance.own_raft.values import Moment, Reader, Sent, unpacked
@@ -85,7 +86,7 @@ class Host(host.Host):
         """Make the node from its disk."""
         self.sent: list[Sent] = []
         self._seed_random()
-        with self._voice:
+        with self._voice, limits_refused():
             self.own = self._make_own(self.name, list(map(str, self.header.nodes)), self.disk)
             if isinstance(self.own, AsyncNode):
                 self.own.boot()
@@ -101,12 +102,17 @@ class Host(host.Host):
     def crash(self, _: int = 0) -> None:
         """The node loses its disk, and is then closed."""
         with self.disk.taken_away() as self.disk, self._voice, suppress(Exception):
-            # The node is dead already, so an error here says nothing about it.
-            if hasattr(self.own, "close") and inspect.iscoroutine(unawaited := self.own.close()):
-                unawaited.close()
+            self._close_node()  # the node is dead already, so an error here says nothing about it
         self._former.append(self.own)
         self.own, self.node, self.sent = None, None, []
         del self.reader
+
+    @limits_refused()
+    def _close_node(self) -> None:
+        if isinstance(self.own, AsyncNode):
+            self.own.power_off()
+        elif hasattr(self.own, "close") and inspect.iscoroutine(unawaited := self.own.close()):
+            unawaited.close()
 
     def close(self) -> None:
         """The run has ended."""
@@ -183,7 +189,7 @@ class Host(host.Host):
 
     def _call(self, method: str, *arguments: Any) -> None:
         self._seed_random()
-        with self._voice:
+        with self._voice, limits_refused():
             self.sent = self.reader.messages(method, getattr(self.own, method)(*arguments))
 
     def _seed_random(self) -> None:

@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
+from conformance.own_raft.limits import limits_refused
 from conformance.own_raft.node import MakeNode
 from spec.language.errors import IonianError, nearest_or
 
@@ -23,6 +24,7 @@ def reference_to(make_node: MakeNode) -> str:
     return reference
 
 
+@limits_refused()
 def load(reference: str) -> MakeNode:
     """The function that `module:function` or `path/to/file.py:function` names.
 

@@ -6,7 +6,7 @@ import gc
 import logging
 import sys
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from threading import local
 from typing import TextIO, cast
@@ -69,6 +69,9 @@ class _Stream:
 
     def write(self, text: str) -> int:
         return len(text) if _keeps(text) else self._real.write(text)
+
+    def writelines(self, lines: Iterable[str]) -> None:
+        self.write("".join(lines))
 
     def __getattr__(self, name: str) -> object:
         return getattr(self._real, name)

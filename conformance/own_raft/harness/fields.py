@@ -64,6 +64,7 @@ def as_reply(method: str, found: Mapping[str, Any], request: Mapping[str, Any]) 
     if request["kind"] == "request_vote":
         granted = {"vote_granted": found["success"]} if "success" in found else {}
         return _of_kind("vote_reply", what, {**granted, **found})
+    _demand(("term", "success"), what, found)
     # The reply of Figure 2 does not say what it acknowledges, because the caller knows.
     held = request["prev_log_index"] + len(request["entries"]) if found.get("success") else 0
     return _of_kind("append_reply", what, {**found, "match_index": held})
@@ -71,7 +72,11 @@ def as_reply(method: str, found: Mapping[str, Any], request: Mapping[str, Any]) 
 
 def _of_kind(kind: str, what: str, found: Mapping[str, Any]) -> dict[str, Any]:
     wanted = "term", *MESSAGES[kind]
+    _demand(wanted, what, found)
+    return {"kind": kind} | {name: found[name] for name in wanted}
+
+
+def _demand(wanted: tuple[str, ...], what: str, found: Mapping[str, object]) -> None:
     if missing := [name for name in wanted if name not in found]:
         has = f"it has {', '.join(found) or 'no fields'}"
         raise IonianError(f"{what} lacks {', '.join(missing)}; {has}. {_FIX.format(missing[0])}")
-    return {"kind": kind} | {name: found[name] for name in wanted}

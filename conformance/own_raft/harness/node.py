@@ -8,7 +8,7 @@ import inspect
 import random
 import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from enum import Enum
 from itertools import count
@@ -114,6 +114,9 @@ class AsyncNode:
         is_pre_vote = "prevote" in str(method).lower().replace("_", "") or found.get("pre_vote")
         return None if is_pre_vote else found
 
+    def close(self) -> object:
+        """Free what the Raft holds besides its tasks, after a crash. It may be a coroutine."""
+
     # --- What an adapter uses
 
     async def call(self, peer: str, method: str, request: Any) -> Any:
@@ -189,9 +192,12 @@ class AsyncNode:
                 reply.set_result(unpacked(envelope.data))
         return self._sent()
 
-    def close(self) -> None:
-        """Cancel all tasks."""
+    def power_off(self) -> None:
+        """Run `close` until it waits, and then cancel all tasks."""
         with self._loop.running(), self._clocks.showing(self._loop.time):
+            self._spawn(self.close)
+            with suppress(Exception):  # the node has crashed already
+                self._loop.settle()
             self._loop.cancel_all()
 
     term = property(lambda self: self._state.term)
@@ -307,7 +313,7 @@ class AsyncNode:
             try:
                 timeouts.append(trial._wait_for_election())
             finally:
-                trial.close()
+                trial.power_off()
         random.setstate(kept)
         return max(timeouts) / _ELECTION_TICKS
 

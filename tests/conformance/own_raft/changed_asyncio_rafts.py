@@ -2,6 +2,7 @@
 
 import asyncio
 import random
+import sys
 from contextlib import suppress
 from pathlib import Path
 
@@ -43,6 +44,7 @@ class WipesItsFileAtExit(Server):
             await super().run()
         finally:
             print("goodbye")  # noqa: T201  # no test may see it
+            sys.stderr.writelines(["goodbye"])
             self.path.write_text("[0, null, [[0, null]]]")
 
 
@@ -116,3 +118,19 @@ class Compacts(Node):
 
 def changed(**attributes):
     return type("Node", (Node,), attributes)
+
+
+def at_a_call(effect):
+    def handle(self, *call):
+        effect(self)
+        return Node.handle(self, *call)
+
+    return changed(handle=handle)
+
+
+def rewriting(form, server=Server):
+    class Adapter(adapted(server)):
+        def submit(self, command):
+            return super().submit(form(command))
+
+    return Adapter

@@ -1,6 +1,7 @@
 """A Raft for asyncio gets the right verdict, and a slip in its adapter gets none."""
 
 import re
+import sys
 import time
 
 import pytest
@@ -97,11 +98,34 @@ def test_an_error_in_a_task_fails_the_run():
         (adapted(rafts.Spins), "the node's tasks never wait"),
         (adapted(rafts.Listens), "the loop's `create_server`, but this loop has no I/O"),
         (rafts.Compacts, "switch compaction off"),
+        (rafts.rewriting("{};id".format, rafts.SkipsAnEntry), "to your Raft unchanged"),
+        (rafts.rewriting("SET key {}".format), "to your Raft unchanged"),
+        (rafts.rewriting(str.upper), "to your Raft unchanged"),
+        (rafts.at_a_call(lambda node: node.disk.get(1)), "with a text as key"),
+        (rafts.at_a_call(lambda node: node.disk.update(f=lambda: 0)), "that pickle can copy"),
+        (rafts.at_a_call(lambda node: node.disk.copy()), "the disk cannot do this"),
+        (rafts.at_a_call(lambda _: sys.exit(0)), "this line ends the process"),
     ],
 )
 def test_a_limit_of_the_harness_is_no_divergence(node, message):
     with pytest.raises(IonianError, match=re.escape(message)):
         first_error(node)
+
+
+def test_a_missing_key_of_the_disk_is_an_error_of_the_raft():
+    assert isinstance(first_error(rafts.at_a_call(lambda node: node.disk["vote"])), KeyError)
+
+
+def test_an_adapters_close_runs_before_its_tasks_are_cancelled():
+    tasks = []
+
+    async def close(self):
+        tasks[:] = rafts.asyncio.all_tasks() - {rafts.asyncio.current_task()}
+
+    c = OwnRaftCluster(1, make_node=reference_to(changed(close=close)))
+    tasks.clear()
+    c.crash(1)
+    assert {task.cancelled() for task in tasks} == {True}
 
 
 def test_a_loop_without_await_is_ended_and_named(monkeypatch):
