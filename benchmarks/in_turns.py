@@ -7,6 +7,7 @@ The two releases take turns, so a busy machine slows both alike. Times are proce
 from __future__ import annotations
 
 import argparse
+import math
 import os
 import shutil
 import subprocess
@@ -47,11 +48,9 @@ _MISTAKES = [
     ("impl/raft/log.py", "return (last_term, last_index) >= ", "return (last_term, 1e9) >= "),
     ("impl/raft/log.py", " or self.term(index) != term:", ":"),
 ]
-_REFACTORS = {
-    "a change with an empty cache": (_SORT, "held = sorted(held, reverse=True)"),
-    "a change with a full cache": (_SORT, "held = sorted(held)[::-1]"),
-}
-"""Two forms of that line of `quorum.py`, by what the cache holds before each."""
+_COLD = _FILE, _SORT, "held = sorted(held, reverse=True)"
+_WARM = _FILE, _SORT, "held = sorted(held)[::-1]"
+"""Two correct changes: one for the empty cache, and one for the full cache."""
 _RENAME = _FILE, "held", "values"
 
 
@@ -113,19 +112,27 @@ def against(checkout: Path, quick: bool) -> Iterator[str]:
             call([*git, *words.split()], folder=folder)
         old = _seconds(plain, checkout, {"PYTHONPATH": ""})
         check = partial(_seconds_after, [*plain, "--against", "HEAD"], Path(folder))
-        for title, edit in () if quick else _REFACTORS.items():
-            yield from _rows(title, [check((_FILE, *edit), status=0)], old)
         if not quick:
+            cold = check(_COLD, status=0)
+            yield _row("the first rung with an empty cache", cold.first_rung, old, 0.03)
+            yield from _rows("a change with an empty cache", [cold], old, 1.5)
             check(_RENAME, status=0)  # so the cache knows the revision itself
-        yield from _rows("a new local name", [check(_RENAME, status=0)], old)
+        yield from _rows("a new local name", [check(_RENAME, status=0)], old, 0.03)
         if not quick:
-            yield from _rows("the median mistake", [check(m, status=1) for m in _MISTAKES], old)
+            yield from _rows("a change with a full cache", [check(_WARM, status=0)], old, 0.25)
+            mistakes = [check(mistake, status=1) for mistake in _MISTAKES]
+            yield from _rows("the median mistake", mistakes, old, 0.1)
 
 
-def _rows(title: str, new: list[_Seconds], old: _Seconds) -> Iterator[str]:
+def _rows(title: str, new: list[_Seconds], old: _Seconds, target: float) -> Iterator[str]:
     elapsed, processor = median(s.elapsed for s in new), median(s.processor for s in new)
-    yield f"--against, {title}, from start to exit: {_compared(elapsed, old.elapsed)}"
+    yield _row(f"{title}, from start to exit", elapsed, old, target)
     yield f"--against, {title}, processor time: {_compared(processor, old.processor)}"
+
+
+def _row(title: str, seconds: float, old: _Seconds, target: float) -> str:
+    verdict = "met" if seconds <= target * old.elapsed else "missed"
+    return f"--against, {title} (target {target}, {verdict}): {_compared(seconds, old.elapsed)}"
 
 
 def _seconds_after(
@@ -143,7 +150,7 @@ def _seconds_after(
 
 
 def _compared(new: float, old: float) -> str:
-    return f"{new:.0f} s beside {old:.0f} s, {new / old:.2f} times as long"
+    return f"{new:.1f} s beside {old:.1f} s, {new / old:.3f} times as long"
 
 
 @dataclass(frozen=True)
@@ -151,6 +158,7 @@ class _Seconds:
     elapsed: float
     processor: float
     """With that of the workers."""
+    first_rung: float
 
 
 def _seconds(
@@ -158,15 +166,20 @@ def _seconds(
 ) -> _Seconds:
     before = os.times()
     command, given = [sys.executable, "-m", "ionian", *words], os.environ | environment
-    done = subprocess.run(
-        command, cwd=folder, env=given, capture_output=True, text=True, check=False
-    )
-    if done.returncode != status:
-        raise BenchmarkError(f"{' '.join(words)} has ended with:\n{done.stdout}{done.stderr}")
+    printed, first_rung = "", math.inf
+    with subprocess.Popen(
+        command, cwd=folder, env=given, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as process:
+        for line in process.stdout or ():
+            printed += line
+            if " s  trees " in line:
+                first_rung = os.times().elapsed - before.elapsed
+    if process.returncode != status:
+        raise BenchmarkError(f"{' '.join(words)} has ended with:\n{printed}")
     after = os.times()
     user = after.children_user - before.children_user
     system = after.children_system - before.children_system
-    return _Seconds(after.elapsed - before.elapsed, user + system)
+    return _Seconds(after.elapsed - before.elapsed, user + system, first_rung)
 
 
 ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, against)}
