@@ -48,6 +48,7 @@ Also in this folder:
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
 - `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
+- `kernel_types.py`: `Word`, `Hash` and `Array`, the types of compiled functions.
 - `spec_digest.py`: names a spec in saved searches and in the cache.
 - `earlier_edge.py`: the steps that a saved search of an earlier release may lack.
 - `fewer_actions.py`: searches with only some actions.

@@ -18,10 +18,20 @@ Both engines call these functions, so those after `new_guide` keep to what
 from __future__ import annotations
 
 from array import array
-from collections.abc import MutableSequence, Sequence
+from collections.abc import MutableSequence
+from typing import Protocol
 
 from spec.language import ir
 from spec.language.types import SetType
+
+
+class Numbers(Protocol):
+    """A list for the interpreter, which does not wait for NumPy; `Array[Word]` in compiled code."""
+
+    def __getitem__(self, i: int, /) -> int: ...
+
+    def __setitem__(self, i: int, value: int, /) -> None: ...
+
 
 Guide = MutableSequence[int]
 
@@ -67,7 +77,7 @@ def new_guide(protocol: ir.ProtocolIR, seed: int) -> Guide:
     return guide
 
 
-def _below(guide: Guide, count: int) -> int:
+def _below(guide: Numbers, count: int) -> int:
     guide[_DICE] = guide[_DICE] * _ROOT % _PRIME
     return guide[_DICE] * count // _PRIME
 
@@ -76,7 +86,7 @@ def _action(number: int) -> int:
     return _HEAD + number * _ACTION_SIZE
 
 
-def _aspect(guide: Guide, number: int) -> int:
+def _aspect(guide: Numbers, number: int) -> int:
     return _action(guide[_ACTIONS]) + number * _ASPECT_SIZE
 
 
@@ -84,7 +94,7 @@ def _situation(aspect: int, number: int) -> int:
     return aspect + _TABLE + _SLOTS + number * _SITUATION_SIZE
 
 
-def plan_walk(guide: Guide) -> None:
+def plan_walk(guide: Numbers) -> None:
     """Choose the next walk's mix of actions. Three walks of four also get a goal."""
     for action in range(guide[_ACTIONS]):
         guide[_action(action) + _SHARE] = 1 << _SPREAD * _below(guide, 3)
@@ -99,12 +109,12 @@ def plan_walk(guide: Guide) -> None:
     guide[_TRIES] = 1 + _below(guide, _MOST_TRIES)
 
 
-def tries(guide: Guide) -> int:
+def tries(guide: Numbers) -> int:
     """How many steps the present walk draws in a state. It takes the one with the least `wear`."""
     return guide[_TRIES]
 
 
-def planned(guide: Guide, steps: int) -> int:
+def planned(guide: Numbers, steps: int) -> int:
     """The number at `steps` in the way to the walk's goal. -1 once the walk is on its own."""
     goal = guide[_GOAL]
     if goal == 0 or steps >= guide[goal + _LENGTH]:
@@ -113,7 +123,7 @@ def planned(guide: Guide, steps: int) -> int:
     return guide[goal + _WAY + steps]
 
 
-def note_actions(guide: Guide, moving: Sequence[int], way: Sequence[int], length: int) -> None:
+def note_actions(guide: Numbers, moving: Numbers, way: Numbers, length: int) -> None:
     """`note_value` for the last aspect.
 
     `moving` counts each action's steps that change the state.
@@ -124,7 +134,7 @@ def note_actions(guide: Guide, moving: Sequence[int], way: Sequence[int], length
     note_value(guide, guide[_ASPECTS] - 1, mark, way, length)
 
 
-def _slot(guide: Guide, aspect: int, mark: int) -> int:
+def _slot(guide: Numbers, aspect: int, mark: int) -> int:
     """Where an aspect's hash table has the situation with a mark, or room for it."""
     table = aspect + _TABLE
     slot = mark % _SLOTS
@@ -133,7 +143,7 @@ def _slot(guide: Guide, aspect: int, mark: int) -> int:
     return table + slot
 
 
-def wear(guide: Guide, number: int, mark: int) -> int:
+def wear(guide: Numbers, number: int, mark: int) -> int:
     """The logarithm of the visits to a situation.
 
     The wear of a state is the sum for its variables.
@@ -145,7 +155,7 @@ def wear(guide: Guide, number: int, mark: int) -> int:
     return bits
 
 
-def note_value(guide: Guide, number: int, mark: int, way: Sequence[int], length: int) -> None:
+def note_value(guide: Numbers, number: int, mark: int, way: Numbers, length: int) -> None:
     """Count a visit to a situation of an aspect, after the first `length` numbers of a way."""
     aspect = _aspect(guide, number)
     slot = _slot(guide, aspect, mark)
@@ -165,7 +175,7 @@ def note_value(guide: Guide, number: int, mark: int, way: Sequence[int], length:
             guide[situation + _WAY + i] = way[i]
 
 
-def weighted_action(guide: Guide, moving: Sequence[int]) -> int:
+def weighted_action(guide: Numbers, moving: Numbers) -> int:
     """Choose one of the actions that have a step in `moving`. There must be one."""
     least = 1 << 62
     for action in range(guide[_ACTIONS]):

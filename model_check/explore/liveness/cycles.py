@@ -8,20 +8,24 @@ that each edge leads to. Only states with `allowed[v] != 0` are visited.
 
 from __future__ import annotations
 
-from typing import Any
+from model_check.explore.kernel_types import (
+    Array,
+    Int32,
+    Word,
+)
 
 
 def components(
-    first: Any,
-    targets: Any,
-    allowed: Any,
-    component: Any,
-    low: Any,
-    order: Any,
-    stack: Any,
-    way: Any,
-    at: Any,
-) -> int:
+    first: Array[Word],
+    targets: Array[Int32],
+    allowed: Array[bool],
+    component: Array[Word],
+    low: Array[Word],
+    order: Array[Word],
+    stack: Array[Word],
+    way: Array[Word],
+    at: Array[Word],
+) -> Word:
     """Number the strongly connected components (Tarjan, without recursion).
 
     Writes -1 for states that are not allowed. Returns their number.
@@ -69,8 +73,14 @@ def components(
 
 
 def nearest(
-    first: Any, targets: Any, allowed: Any, goal: Any, queue: Any, count: int, parent: Any
-) -> Any:
+    first: Array[Word],
+    targets: Array[Int32],
+    allowed: Array[bool],
+    goal: Array[bool],
+    queue: Array[Word],
+    count: Word,
+    parent: Array[Word],
+) -> Word:
     """The nearest state with `goal[v] != 0`, or -1 if there is none.
 
     The search is breadth-first, and begins at the first `count` states of `queue`.
@@ -98,7 +108,12 @@ def nearest(
 
 
 def conditions(
-    first: Any, targets: Any, labels: Any, bits: Any, component: Any, found: Any
+    first: Array[Word],
+    targets: Array[Int32],
+    labels: Array[Int32],
+    bits: Array[Word],
+    component: Array[Word],
+    found: Array[Word],
 ) -> None:
     """For each state of a component, the fairness conditions of its steps within the component.
 
@@ -112,7 +127,7 @@ def conditions(
         found[v] = mask
 
 
-def join(component: Any, masks: Any, some: Any, every: Any) -> None:
+def join(component: Array[Word], masks: Array[Word], some: Array[Word], every: Array[Word]) -> None:
     """For each component, the union and the intersection of the masks of its states."""
     for v in range(component.size):
         if component[v] >= 0:

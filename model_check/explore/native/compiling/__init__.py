@@ -1,6 +1,7 @@
 """Ionian's compiled Python: the compiler, and the functions that every program has.
 
-- `lowering.py`: translates a small part of Python to LLVM's code.
+- `lowering.py`: translates a small part of Python to LLVM's code. It does the statements, and uses
+  `expressions.py` and `instructions.py`. `signatures.py` checks the annotations.
 - `compiler.py`: makes machine code, and calls it. `identity.py` names that code in the cache.
 - `runtime.py`, `orders.py`: hashing, tails of rows, and permutations.
 - `kernel.py`, `wide_kernel.py`, `walk_kernel.py`: the loops of searches and of random walks.

@@ -36,7 +36,8 @@ from llvmlite import binding as llvm
 from model_check.behaviour.progress import doing
 from model_check.explore import cache
 from model_check.explore.native.compiling.identity import identity
-from model_check.explore.native.compiling.lowering import ENTRY, Signature, lower
+from model_check.explore.native.compiling.lowering import ENTRY, lower
+from model_check.explore.native.compiling.signatures import Signature
 
 Types = tuple[tuple[Any, bool], ...]
 """For each argument: its NumPy type, and whether it is an array."""

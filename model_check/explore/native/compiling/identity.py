@@ -13,7 +13,8 @@ from types import FunctionType, ModuleType
 
 import numpy as np
 
-from model_check.explore.native.compiling import lowering
+from model_check.explore import kernel_types
+from model_check.explore.native.compiling import expressions, instructions, lowering, signatures
 
 
 def identity(function: Callable[..., object]) -> str:
@@ -47,9 +48,15 @@ def _described(value: object, names: tuple[str, ...], seen: dict[int, int]) -> I
 
 
 def _translator() -> Iterator[str]:
-    """The functions, methods and constants of `lowering.py`."""
-    own = [c for c in vars(lowering).values() if isinstance(c, type)]
-    for holder in (lowering, *(c for c in own if c.__module__ == lowering.__name__)):
+    """The types of kernels, and the functions, methods and constants of the lowering."""
+    yield _digest(instructions.text_of(kernel_types.__file__))
+    for module in (lowering, expressions, instructions, signatures):
+        yield from _members(module)
+
+
+def _members(module: ModuleType) -> Iterator[str]:
+    own = [c for c in vars(module).values() if isinstance(c, type)]
+    for holder in (module, *(c for c in own if c.__module__ == module.__name__)):
         for name, value in vars(holder).items():
             if isinstance(value, FunctionType):
                 yield f"{name} {_text_of(value)}"
@@ -59,7 +66,7 @@ def _translator() -> Iterator[str]:
 
 def _text_of(function: FunctionType) -> str:
     code = function.__code__
-    file = _digest(lowering.text_of(code.co_filename))
+    file = _digest(instructions.text_of(code.co_filename))
     return f"{file} {function.__name__} {code.co_firstlineno}"
 
 

@@ -28,10 +28,19 @@ the state after it (0 outside the scope).
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Callable
 
 import numpy as np
 
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    PrintArray,
+    UInt8,
+    UInt16,
+    Word,
+    generated,
+)
 from model_check.explore.native.compiling.runtime import (
     copy_words,
     extra_at,
@@ -67,31 +76,60 @@ STOPPED = -1
 NEVER = np.iinfo(np.int64).max
 
 # Placeholders for the generated functions and constants.
-successors: Any = None
-check_state: Any = None
-check_step: Any = None
-expandable: Any = None
-note_end: Any = None
-print_of: Any = None
-extra_of: Any = None
-only_sends: Any = None
-forget: Any = None
-truth_of: Any = None
+successors: Callable[
+    [
+        Array[Word],
+        Word,
+        Word,
+        Hash,
+        Word,
+        Array[Word],
+        Array[Word],
+        Array[Hash],
+        Array[Word],
+        Array[Word],
+        Array[Word],
+    ],
+    None,
+] = generated
+check_state: Callable[[Array[Word], Word, Word, Array[Word], Array[Word]], Word] = generated
+check_step: Callable[
+    [Array[Word], Word, Word, Array[Word], Word, Word, Array[Word], Array[Word]], Word
+] = generated
+expandable: Callable[[Array[Word], Word, Word, Array[Word]], bool] = generated
+note_end: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], None] = generated
+print_of: Callable[[Array[Word], Word, Word, Hash], Hash] = generated
+extra_of: Callable[[Array[Word], Word, Word], Hash] = generated
+only_sends: Callable[[Array[Word], Word, Word, Array[Word], Word, Word], bool] = generated
+forget: Callable[[Array[Word], Word, Word, Hash, Array[Word]], tuple[Word, Hash]] = generated
+truth_of: Callable[[Array[Word], Word, Word, Array[Word], Array[UInt8], Word], Word] = generated
 FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = TAILS = 0
 
 
-def move_prints(old, low, high, new, shard, new_size):
+def move_prints(
+    old: PrintArray, low: Word, high: Word, new: PrintArray, shard: Word, new_size: Word
+) -> None:
     """Copy the fingerprints at the places low..high-1 of one shard into the new, larger table.
 
     Their order stays the same.
     """
     for i in range(low, high):
         mark = print_at(old, i, WIDE)
-        if mark != np.uint64(0):
+        if mark != Hash(0):
             insert_print(new, shard, new_size, mark, extra_at(old, i, WIDE), WIDE)
 
 
-def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, notes):
+def forget_dead(
+    rows: Array[Word],
+    start: Word,
+    tail: Word,
+    first: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+) -> None:
     """Remove the dead messages from the steps of one state, and move their rows together.
 
     These steps are the rows from `first` on.
@@ -120,7 +158,16 @@ def forget_dead(rows, start, tail, first, cand, cand_at, cand_tail, cand_meta, n
     notes[WORDS] = end
 
 
-def send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes):
+def send_first(
+    first: Word,
+    k: Word,
+    length: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+) -> None:
     """Partial-order reduction: row k replaces all rows from `first` on."""
     at, to = cand_at[k], cand_at[first]
     for j in range(length):
@@ -133,8 +180,18 @@ def send_first(first, k, length, cand, cand_at, cand_tail, cand_meta, notes):
 
 
 def generate(
-    frontier, offsets, parent, high, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved
-):
+    frontier: Array[Word],
+    offsets: Array[Word],
+    parent: Word,
+    high: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+    evaluated: Array[Word],
+    saved: Array[Word],
+) -> Word:
     """Generate the successors of the states from `parent` on, until the batch is full.
 
     Returns the first state that is not finished.
@@ -187,12 +244,14 @@ def generate(
     return parent
 
 
-def length_at(offsets, k):
+def length_at(offsets: Array[Word], k: Word) -> Word:
     """The length of row k. Without tails it is a constant, and loops over a row disappear."""
     return offsets[k + 1] - offsets[k] if TAILS else FIXED_WORDS
 
 
-def same_states(a, a_start, a_length, b, b_start, b_length):
+def same_states(
+    a: Array[Word], a_start: Word, a_length: Word, b: Array[Word], b_start: Word, b_length: Word
+) -> bool:
     """Like `same_rows`, but with one branch for all fixed words."""
     difference = 0
     for j in range(FIXED_WORDS):
@@ -207,7 +266,9 @@ def same_states(a, a_start, a_length, b, b_start, b_length):
     )
 
 
-def same_rows(a, a_start, a_length, b, b_start, b_length):
+def same_rows(
+    a: Array[Word], a_start: Word, a_length: Word, b: Array[Word], b_start: Word, b_length: Word
+) -> bool:
     """Whether two rows are equal."""
     if a_length != b_length:
         return False
@@ -217,7 +278,18 @@ def same_rows(a, a_start, a_length, b, b_start, b_length):
     return True
 
 
-def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, seen, edges):
+def examine(
+    rows: Array[Word],
+    offsets: Array[Word],
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+    enabled: Array[Word],
+    seen: Array[Word],
+    edges: Array[Hash],
+) -> None:
     """Check the steps of a batch, and compute the fingerprint of the state after each.
 
     The fingerprints replace the hashes in `cand_tail`. A step that changes nothing gets 0.
@@ -229,7 +301,7 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
         meta = cand_meta[k]
         parent = meta >> 40
         if GRAPH and cand_at[k + 1] == at:
-            cand_tail[k] = np.uint64(0)
+            cand_tail[k] = Hash(0)
             add_edge(edges, notes, meta, cand_tail[k])
             continue
         enabled[meta & 255] += 1
@@ -250,21 +322,23 @@ def examine(rows, offsets, cand, cand_at, cand_tail, cand_meta, notes, enabled, 
                 notes[STEP_PROPERTY] = bad
         if same:
             idle = parent
-            cand_tail[k] = np.uint64(0)
+            cand_tail[k] = Hash(0)
         else:
             cand_tail[k] = print_of(cand, at, length - FIXED_WORDS, cand_tail[k])
             if GRAPH:
                 add_edge(edges, notes, meta, cand_tail[k])
 
 
-def add_edge(edges, notes, meta, mark):
+def add_edge(edges: Array[Hash], notes: Array[Word], meta: Word, mark: Hash) -> None:
     """Note a step for the graph."""
     edges[notes[EDGES]] = meta
     edges[notes[EDGES] + 1] = mark
     notes[EDGES] += 2
 
 
-def read_ahead(prints, low, high, table, shards, shard_size):
+def read_ahead(
+    prints: Array[Hash], low: Word, high: Word, table: PrintArray, shards: Word, shard_size: Word
+) -> None:
     """Ask for the places of some fingerprints, and for those after them.
 
     These loads do not wait for each other.
@@ -277,7 +351,17 @@ def read_ahead(prints, low, high, table, shards, shard_size):
         prefetch(table, place + 8)
 
 
-def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras):
+def not_recent(
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    low: Word,
+    high: Word,
+    recent: PrintArray,
+    rows: Array[Word],
+    marks: Array[Hash],
+    extras: Array[Hash],
+) -> Word:
     """List the rows in low..high-1 that change the state and are not recent, and count them.
 
     A row is recent if this worker has found it lately.
@@ -287,7 +371,7 @@ def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras)
     """
     count = 0
     for k in range(low, high):
-        mark, extra = cand_tail[k], np.uint64(0)
+        mark, extra = cand_tail[k], Hash(0)
         if WIDE and mark != 0:
             extra = extra_of(cand, cand_at[k], length_at(cand_at, k) - FIXED_WORDS)
         spot = home(mark, recent.size // (1 + 2 * WIDE))
@@ -300,20 +384,20 @@ def not_recent(cand, cand_at, cand_tail, low, high, recent, rows, marks, extras)
 
 
 def keep_unknown(
-    cand,
-    cand_at,
-    cand_tail,
-    cand_meta,
-    found,
-    found_at,
-    found_print,
-    found_meta,
-    recent,
-    table,
-    shards,
-    shard_size,
-    notes,
-):
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    found: Array[Word],
+    found_at: Array[Word],
+    found_print: PrintArray,
+    found_meta: Array[Word],
+    recent: PrintArray,
+    table: PrintArray,
+    shards: Word,
+    shard_size: Word,
+    notes: Array[Word],
+) -> None:
     """Copy the states of a batch that may be new to `found`.
 
     A single worker also enters them into the table; several do that in `claim`.
@@ -357,10 +441,29 @@ def keep_unknown(
 
 
 def expand(
-    frontier, offsets, low, high, cand, cand_at, cand_tail, cand_meta, found, found_at, found_print,
-    found_meta, recent,
-    table, shards, shard_size, notes, evaluated, saved, enabled, seen, edges,
-):  # fmt: skip
+    frontier: Array[Word],
+    offsets: Array[Word],
+    low: Word,
+    high: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    found: Array[Word],
+    found_at: Array[Word],
+    found_print: PrintArray,
+    found_meta: Array[Word],
+    recent: PrintArray,
+    table: PrintArray,
+    shards: Word,
+    shard_size: Word,
+    notes: Array[Word],
+    evaluated: Array[Word],
+    saved: Array[Word],
+    enabled: Array[Word],
+    seen: Array[Word],
+    edges: Array[Hash],
+) -> None:
     """Phase 1: generate and check the steps of the states low..high-1.
 
     Stops early at a state if the buffers are nearly full.
@@ -421,7 +524,18 @@ def expand(
     notes[NEXT_PARENT] = high
 
 
-def claim(found_print, accepted, count, table, shard, shards, shard_size, own, own_print, notes):
+def claim(
+    found_print: PrintArray,
+    accepted: Array[bool],
+    count: Word,
+    table: PrintArray,
+    shard: Word,
+    shards: Word,
+    shard_size: Word,
+    own: Array[Word],
+    own_print: Array[Hash],
+    notes: Array[Word],
+) -> None:
     """Phase 2 for one shard: enter its fingerprints into the table, in order.
 
     `accepted` says which of them were new.
@@ -438,7 +552,7 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
             own[mine] = k
             mark = print_at(found_print, k, WIDE)
             own_print[mine] = mark
-            mine += np.int64(shard_of(mark, shards) == shard)
+            mine += Word(shard_of(mark, shards) == shard)
         read_ahead(own_print, 0, mine, table, shards, shard_size)
         for j in range(mine):
             new = insert_print(
@@ -451,8 +565,18 @@ def claim(found_print, accepted, count, table, shard, shards, shard_size, own, o
 
 
 def absorb(
-    found, found_at, found_meta, accepted, count, low, children, positions, notes, new, seen
-):
+    found: Array[Word],
+    found_at: Array[Word],
+    found_meta: Array[Word],
+    accepted: Array[bool],
+    count: Word,
+    low: Word,
+    children: Array[UInt16],
+    positions: Array[UInt16],
+    notes: Array[Word],
+    new: Array[Word],
+    seen: Array[Word],
+) -> None:
     """Phase 3: check the accepted states, and move their rows together.
 
     Also count the children of each parent.
@@ -482,7 +606,16 @@ def absorb(
     notes[ACCEPTED] = kept
 
 
-def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
+def enter(
+    rows: Array[Word],
+    offsets: Array[Word],
+    count: Word,
+    table: PrintArray,
+    shards: Word,
+    shard_size: Word,
+    accepted: Array[bool],
+    meta: Array[Word],
+) -> None:
     """Enter the initial states into the table. `absorb` then checks those that are new."""
     for k in range(count):
         start = offsets[k]
@@ -494,7 +627,13 @@ def enter(rows, offsets, count, table, shards, shard_size, accepted, meta):
         meta[k] = k << 24
 
 
-def describe(rows, offsets, prints, truth, notes):
+def describe(
+    rows: Array[Word],
+    offsets: Array[Word],
+    prints: Array[Hash],
+    truth: Array[UInt8],
+    notes: Array[Word],
+) -> None:
     """Write what the graph needs to know of some states.
 
     It needs their fingerprints, and the truth of the temporal properties' predicates in them.
@@ -510,7 +649,7 @@ def describe(rows, offsets, prints, truth, notes):
             return
 
 
-def seek_witnesses(seen, reached, depth):
+def seek_witnesses(seen: Array[Word], reached: Array[Word], depth: Word) -> None:
     """Call this before a state or step at `depth` is checked.
 
     It marks the witnesses that need no check: those reached at this depth or earlier.
@@ -519,7 +658,7 @@ def seek_witnesses(seen, reached, depth):
         seen[i] = 1 if reached[i] <= depth else 0
 
 
-def note_witnesses(seen, reached, depth):
+def note_witnesses(seen: Array[Word], reached: Array[Word], depth: Word) -> None:
     """Call this after the check.
 
     It stores `depth` for each witness that was reached for the first time, or earlier than before.

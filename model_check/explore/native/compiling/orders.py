@@ -6,13 +6,18 @@ elements at the places i and i + 1 have equal signatures.
 
 from __future__ import annotations
 
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import count_bits, lowest_bit
 
 IN_ORDER = 0x76543210
 NO_ORDER = -1
 
 
-def sorted_by(marks):
+def sorted_by(marks: Array[Hash]) -> tuple[Word, Word]:
     """The order of the elements by their marks, and its ties. Counting needs no branches."""
     order = ties = 0
     for e in range(marks.size):
@@ -25,31 +30,31 @@ def sorted_by(marks):
     return order, ties >> 1
 
 
-def element_at(order, i):
+def element_at(order: Word, i: Word) -> Word:
     """The element at a place of an order."""
     return order >> 4 * i & 15
 
 
-def exchanged(order, i, j):
+def exchanged(order: Word, i: Word, j: Word) -> Word:
     """An order in which two places are exchanged."""
     both = element_at(order, i) ^ element_at(order, j)
     return order ^ both << 4 * i ^ both << 4 * j
 
 
-def matching(order, other, names):
+def matching(order: Word, other: Word, names: Array[Word]) -> None:
     """Write the permutation that turns one order into another."""
     for i in range(names.size):
         names[element_at(order, i)] = element_at(other, i)
 
 
-def group_of(ties, i):
+def group_of(ties: Word, i: Word) -> Word:
     """The unbroken run of ties around bit i."""
     while i > 0 and ties >> (i - 1) & 1:
         i -= 1
     return ties & ~(ties + (1 << i))
 
 
-def next_order(order, ties):
+def next_order(order: Word, ties: Word) -> Word:
     """The next order that differs only within groups of ties; NO_ORDER after the last.
 
     In the first order, each group is ascending. The groups advance like the digits of a counter.

@@ -13,35 +13,44 @@ places in an array of 32-bit numbers.
 from __future__ import annotations
 
 import ctypes
+from collections.abc import Callable
 
 import numpy as np
+
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Int32,
+    PrintArray,
+    Word,
+)
 
 TAG_SHIFT = 56
 """A word of a tail has the number of its variable from this bit on."""
 
-_K1 = np.uint64(0x9E3779B97F4A7C15)
-_K2 = np.uint64(0xD6E8FEB86659FD93)
-_K3 = np.uint64(0xA0761D6478BD642F)
-SALT = np.uint64(0xE7037ED1A0B428DB)
-_S32 = np.uint64(32)
-_S29 = np.uint64(29)
-_S58 = np.uint64(58)
-_ZERO = np.uint64(0)
-_LOW = np.uint64(0xFFFFFFFF)
-_ONE = np.uint64(1)
-_DE_BRUIJN = np.uint64(0x03F79D71B4CB0A89)
-_BIT_OF = np.zeros(64, np.int64)
+_K1 = Hash(0x9E3779B97F4A7C15)
+_K2 = Hash(0xD6E8FEB86659FD93)
+_K3 = Hash(0xA0761D6478BD642F)
+SALT = Hash(0xE7037ED1A0B428DB)
+_S32 = Hash(32)
+_S29 = Hash(29)
+_S58 = Hash(58)
+_ZERO = Hash(0)
+_LOW = Hash(0xFFFFFFFF)
+_ONE = Hash(1)
+_DE_BRUIJN = Hash(0x03F79D71B4CB0A89)
+_BIT_OF: Array[Word] = np.zeros(64, np.int64)
 for _i in range(64):
     _BIT_OF[((0x03F79D71B4CB0A89 << _i) & 0xFFFFFFFFFFFFFFFF) >> 58] = _i
 
 
-def lowest_bit(mask):
+def lowest_bit(mask: Word | Hash) -> Word:
     """The number of the lowest bit that is set in a positive mask (de Bruijn multiplication)."""
-    low = np.uint64(mask & -mask)
-    return _BIT_OF[np.int64((low * _DE_BRUIJN) >> _S58)]
+    low = Hash(mask & -mask)
+    return _BIT_OF[Word((low * _DE_BRUIJN) >> _S58)]
 
 
-def count_bits(mask):
+def count_bits(mask: Word | Hash) -> Word:
     """The number of bits that are set in a mask."""
     count = 0
     while mask != 0:
@@ -50,59 +59,62 @@ def count_bits(mask):
     return count
 
 
-def prefetch(array, i):
+def prefetch(array: Array[Word] | PrintArray, i: Word) -> None:
     """Ask the processor to load an element into its cache. It may lie outside the array."""
 
 
-def read_anew(array, i):
+def read_anew(array: Array[Word], i: Word) -> Word:
     """An element that another thread may change. Compiled code reads it each time."""
     return array[i]
 
 
-def copy_words(target, start, source, first, count):
+def copy_words(
+    target: Array[Word], start: Word, source: Array[Word], first: Word, count: Word
+) -> None:
     """Copy words to a place that does not overlap theirs. Compiled code moves several at once."""
-    target[start : start + count] = source[first : first + count]
+    np.asarray(target)[start : start + count] = np.asarray(source)[first : first + count]
 
 
-def part_of(array, start, count):
+def part_of(array: Array[Word], start: Word, count: Word) -> Array[Word]:
     """Some elements of an array, as an array that shares their memory."""
-    return array[start : start + count]
+    return np.asarray(array)[start : start + count]
 
 
-def call_at(address, *arguments):
+def call_at(address: Word, *arguments: Word | Array[Word]) -> Word:
     """Call a function of another program (`compiler.address_of`). It returns a signed number."""
-    return ctypes.cast(int(address), ctypes.py_object).value(*arguments)
+    function: Callable[..., Word] = ctypes.cast(int(address), ctypes.py_object).value
+    return function(*arguments)
 
 
-def stir(word):
+def stir(word: Hash) -> Hash:
     """A quick hash, for signatures: there, a collision costs only time."""
     h = (word ^ (word >> _S32)) * _K1
     return h ^ (h >> _S29)
 
 
-def mix(word):
+def mix(word: Word | Hash) -> Hash:
     """A hash of 64 bits. Different words have different hashes."""
-    h = np.uint64(word) * _K1
+    h = Hash(word) * _K1
     h = (h ^ (h >> _S32)) * _K2
     h = (h ^ (h >> _S29)) * _K3
     return h ^ (h >> _S32)
 
 
-def fingerprint(rows, start, fixed_words, tail_hash):
+def fingerprint(rows: Array[Word], start: Word, fixed_words: Word, tail_hash: Word | Hash) -> Hash:
     """The fingerprint of a row, never 0.
 
     It depends on the order of the fixed words, but not on the order of the words in the tail.
     """
-    h = np.uint64(tail_hash)
+    h = Hash(tail_hash)
     for j in range(fixed_words):
-        h = (h ^ np.uint64(rows[start + j])) * _K1
+        h = (h ^ Hash(rows[start + j])) * _K1
         h = (h ^ (h >> _S32)) * _K2
         h = h ^ (h >> _S29)
     h = mix(h)
     return h if h != _ZERO else _ONE
 
 
-def tail_hash_of(rows, start, length):
+def tail_hash_of(rows: Array[Word], start: Word, length: Word) -> Hash:
     """The hash of a tail: the sum of the hashes of its words."""
     total = _ZERO
     for j in range(length):
@@ -110,15 +122,15 @@ def tail_hash_of(rows, start, length):
     return total
 
 
-def salted_hash_of(rows, start, length):
+def salted_hash_of(rows: Array[Word], start: Word, length: Word) -> Hash:
     """A second hash of a tail. The extra bits of a wide fingerprint begin with it."""
     total = SALT
     for j in range(length):
-        total += mix(np.uint64(rows[start + j]) ^ SALT)
+        total += mix(Hash(rows[start + j]) ^ SALT)
     return total
 
 
-def tail_has(rows, start, length, word):
+def tail_has(rows: Array[Word], start: Word, length: Word, word: Word) -> bool:
     """Whether a tail contains a word."""
     for j in range(length):
         if rows[start + j] == word:
@@ -126,7 +138,9 @@ def tail_has(rows, start, length, word):
     return False
 
 
-def tail_insert(rows, start, length, word, total):
+def tail_insert(
+    rows: Array[Word], start: Word, length: Word, word: Word, total: Hash
+) -> tuple[Word, Hash]:
     """Insert a word into a sorted tail. Returns the new length and hash."""
     j = length
     while j > 0 and rows[start + j - 1] > word:
@@ -139,7 +153,9 @@ def tail_insert(rows, start, length, word, total):
     return length + 1, total + mix(word)
 
 
-def tail_remove(rows, start, length, word, total):
+def tail_remove(
+    rows: Array[Word], start: Word, length: Word, word: Word, total: Hash
+) -> tuple[Word, Hash]:
     """Remove a word from a sorted tail. Returns the new length and hash."""
     for j in range(length):
         if rows[start + j] == word:
@@ -149,7 +165,9 @@ def tail_remove(rows, start, length, word, total):
     return length, total
 
 
-def tail_clear(rows, start, length, tag, total):
+def tail_clear(
+    rows: Array[Word], start: Word, length: Word, tag: Word, total: Hash
+) -> tuple[Word, Hash]:
     """Remove all words with a given tag from a tail. Returns the new length and hash."""
     kept = 0
     for j in range(length):
@@ -162,7 +180,7 @@ def tail_clear(rows, start, length, tag, total):
     return kept, total
 
 
-def tail_count(rows, start, length, tag):
+def tail_count(rows: Array[Word], start: Word, length: Word, tag: Word) -> Word:
     """The number of words in a tail that have a given tag."""
     count = 0
     for j in range(length):
@@ -171,7 +189,9 @@ def tail_count(rows, start, length, tag):
     return count
 
 
-def same_but(a, i, a_end, b, j, b_end, tags):
+def same_but(
+    a: Array[Word], i: Word, a_end: Word, b: Array[Word], j: Word, b_end: Word, tags: Word
+) -> bool:
     """Whether two tails are equal, if words with certain tags are ignored.
 
     `tags` has one bit for each of these tags.
@@ -189,7 +209,7 @@ def same_but(a, i, a_end, b, j, b_end, tags):
         j += 1
 
 
-def ascending(order, marks):
+def ascending(order: Array[Word], marks: Array[Hash]) -> bool:
     """Whether a permutation puts elements with smaller marks first.
 
     Programs that an earlier release has printed call it.
@@ -201,35 +221,35 @@ def ascending(order, marks):
     return True
 
 
-def shard_of(print_, shards):
+def shard_of(print_: Hash, shards: Word) -> Word:
     """The shard of a fingerprint.
 
     It is computed from the low bits by a multiplication, which is faster than a division.
     """
-    return np.int64(((print_ & _LOW) * np.uint64(shards)) >> _S32)
+    return Word(((print_ & _LOW) * Hash(shards)) >> _S32)
 
 
-def home(print_, shard_size):
+def home(print_: Hash, shard_size: Word) -> Word:
     """The place in a shard where the search for a fingerprint begins.
 
     A greater fingerprint never has an earlier place.
     """
-    return np.int64(((print_ >> _S32) * np.uint64(shard_size)) >> _S32)
+    return Word(((print_ >> _S32) * Hash(shard_size)) >> _S32)
 
 
-def print_at(prints, k, wide):
+def print_at(prints: PrintArray, k: Word, wide: Word) -> Hash:
     """The first 64 bits of fingerprint k of an array."""
     if wide:
-        return np.uint64(prints[3 * k]) | np.uint64(prints[3 * k + 1]) << _S32
-    return np.uint64(prints[k])
+        return Hash(prints[3 * k]) | Hash(prints[3 * k + 1]) << _S32
+    return Hash(prints[k])
 
 
-def extra_at(prints, k, wide):
+def extra_at(prints: PrintArray, k: Word, wide: Word) -> Hash:
     """The extra bits of fingerprint k of an array; 0 if it has none."""
-    return np.uint64(prints[3 * k + 2]) if wide else _ZERO
+    return Hash(prints[3 * k + 2]) if wide else _ZERO
 
 
-def put_print(prints, k, print_, extra, wide):
+def put_print(prints: PrintArray, k: Word, print_: Hash, extra: Hash, wide: Word) -> None:
     """Write fingerprint k of an array."""
     if wide:
         prints[3 * k] = print_ & _LOW
@@ -239,7 +259,9 @@ def put_print(prints, k, print_, extra, wide):
         prints[k] = print_
 
 
-def place_of(table, shard, shard_size, print_, extra, wide):
+def place_of(
+    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+) -> Word:
     """The place of a fingerprint in the table.
 
     If the table does not have it: the empty place where it belongs.
@@ -255,12 +277,16 @@ def place_of(table, shard, shard_size, print_, extra, wide):
             slot = 0
 
 
-def holds_print(table, shard, shard_size, print_, extra, wide):
+def holds_print(
+    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+) -> bool:
     """Whether a shard contains a fingerprint."""
     return print_at(table, place_of(table, shard, shard_size, print_, extra, wide), wide) != _ZERO
 
 
-def insert_print(table, shard, shard_size, print_, extra, wide):
+def insert_print(
+    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+) -> bool:
     """Insert a fingerprint into its shard. Returns whether it was new."""
     place = place_of(table, shard, shard_size, print_, extra, wide)
     if print_at(table, place, wide) != _ZERO:
@@ -269,14 +295,14 @@ def insert_print(table, shard, shard_size, print_, extra, wide):
     return True
 
 
-def number_states(prints, pairs):
+def number_states(prints: Array[Hash], pairs: Array[Hash]) -> None:
     """Fill a hash table with pairs of words: the fingerprint of each state, and its number."""
     for k in range(prints.size):
         at = pair_of(pairs, prints[k])
         pairs[at], pairs[at + 1] = prints[k], k
 
 
-def pair_of(pairs, wanted):
+def pair_of(pairs: Array[Hash], wanted: Hash) -> Word:
     """The place of a fingerprint in the table of `number_states`.
 
     A new fingerprint gets the empty place where it belongs.
@@ -287,7 +313,15 @@ def pair_of(pairs, wanted):
     return at
 
 
-def number_edges(edges, base, pairs, sources, targets, labels, ends):
+def number_edges(
+    edges: Array[Hash],
+    base: Word,
+    pairs: Array[Hash],
+    sources: Array[Int32],
+    targets: Array[Int32],
+    labels: Array[Int32],
+    ends: Array[Word],
+) -> Hash:
     """Turn the `edges` of `kernel.py` into numbers.
 
     Steps within the scope go to `ends[0]` and upwards, the others to below `ends[1]`.
@@ -300,7 +334,7 @@ def number_edges(edges, base, pairs, sources, targets, labels, ends):
         for k in range(low, high, 2):
             ahead ^= pairs[2 * home(edges[k + 1], pairs.size >> 1)]
         for k in range(low, high, 2):
-            meta, mark = np.int64(edges[k]), edges[k + 1]
+            meta, mark = Word(edges[k]), edges[k + 1]
             if mark != 0:
                 at, front = front, front + 1
             else:
@@ -312,11 +346,11 @@ def number_edges(edges, base, pairs, sources, targets, labels, ends):
     return ahead
 
 
-def draw(state, count):
+def draw(state: Array[Hash], count: Word) -> Word:
     """A random number below `count`. `state[0]` is the state of the generator (splitmix64)."""
     state[0] += _K1
     z = state[0]
-    z = (z ^ (z >> np.uint64(30))) * np.uint64(0xBF58476D1CE4E5B9)
-    z = (z ^ (z >> np.uint64(27))) * np.uint64(0x94D049BB133111EB)
-    z = z ^ (z >> np.uint64(31))
-    return np.int64(((z >> _S32) * np.uint64(count)) >> _S32)
+    z = (z ^ (z >> Hash(30))) * Hash(0xBF58476D1CE4E5B9)
+    z = (z ^ (z >> Hash(27))) * Hash(0x94D049BB133111EB)
+    z = z ^ (z >> Hash(31))
+    return Word(((z >> _S32) * Hash(count)) >> _S32)

@@ -10,8 +10,11 @@ it was at the beginning of the walk. So the interpreter can repeat the walk. `gu
 
 from __future__ import annotations
 
-import numpy as np
-
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Word,
+)
 from model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
     FULL,
@@ -50,14 +53,24 @@ WALKS, STEPS, KNOWN, LENGTH, TAIL = range(5)
 TALLY = 5
 
 
-def arrive(rows, start, length, row, table, notes, tally, seen, reached):
+def arrive(
+    rows: Array[Word],
+    start: Word,
+    length: Word,
+    row: Array[Word],
+    table: Array[Hash],
+    notes: Array[Word],
+    tally: Array[Word],
+    seen: Array[Word],
+    reached: Array[Word],
+) -> bool:
     """Move to a state and check it. Returns whether the state is new."""
     for j in range(length):
         row[j] = rows[start + j]
     tail = length - FIXED_WORDS
     tally[TAIL] = tail
     mark = print_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
-    slot = place_of(table, 0, table.size, mark, np.uint64(0), 0)
+    slot = place_of(table, 0, table.size, mark, Hash(0), 0)
     new = table[slot] != mark
     if new:
         table[slot] = mark
@@ -70,16 +83,27 @@ def arrive(rows, start, length, row, table, notes, tally, seen, reached):
     return new
 
 
-def mark_of_variable(masks, number, rows, start):
+def mark_of_variable(masks: Array[Word], number: Word, rows: Array[Word], start: Word) -> Word:
     """A hash of a watched variable. `masks` has the bits of each in all fixed words."""
-    mark = np.uint64(0)
+    mark = Hash(0)
     for j in range(FIXED_WORDS):
-        mark = (mark ^ np.uint64(rows[start + j] & masks[number * FIXED_WORDS + j])) * SALT
-        mark ^= mark >> np.uint64(32)
-    return np.int64(mark >> np.uint64(1))
+        mark = (mark ^ Hash(rows[start + j] & masks[number * FIXED_WORDS + j])) * SALT
+        mark ^= mark >> Hash(32)
+    return Word(mark >> Hash(1))
 
 
-def guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way, length):
+def guided_step(
+    row: Array[Word],
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_meta: Array[Word],
+    draws: Array[Hash],
+    moving: Array[Word],
+    guide: Array[Word],
+    masks: Array[Word],
+    way: Array[Word],
+    length: Word,
+) -> Word:
     """The next step of the guide's plan, or else the best of a few drawn ones."""
     best = planned(guide, length)
     if best >= 0:
@@ -101,8 +125,20 @@ def guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way,
 
 
 def choose(
-    row, tail, cand, cand_at, cand_meta, notes, draws, enabled, moving, guide, masks, way, length
-):
+    row: Array[Word],
+    tail: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+    draws: Array[Hash],
+    enabled: Array[Word],
+    moving: Array[Word],
+    guide: Array[Word],
+    masks: Array[Word],
+    way: Array[Word],
+    length: Word,
+) -> Word:
     """Choose a random step that changes the state.
 
     First an action with such a step is chosen, and then one of these steps.
@@ -132,7 +168,9 @@ def choose(
     return drawn_step(action, cand_meta, draws, moving)
 
 
-def drawn_step(action, cand_meta, draws, moving):
+def drawn_step(
+    action: Word, cand_meta: Array[Word], draws: Array[Hash], moving: Array[Word]
+) -> Word:
     """One of an action's steps that change the state."""
     left = draw(draws, moving[action])
     k = 0
@@ -143,8 +181,19 @@ def drawn_step(action, cand_meta, draws, moving):
 
 
 def begin(
-    first, first_at, row, way, table, notes, tally, draws, seen, reached, reached_before, guide
-):
+    first: Array[Word],
+    first_at: Array[Word],
+    row: Array[Word],
+    way: Array[Word],
+    table: Array[Hash],
+    notes: Array[Word],
+    tally: Array[Word],
+    draws: Array[Hash],
+    seen: Array[Word],
+    reached: Array[Word],
+    reached_before: Array[Word],
+    guide: Array[Word],
+) -> None:
     """Begin a walk at a random initial state."""
     tally[WALKS] += 1
     tally[LENGTH] = 0
@@ -171,7 +220,20 @@ def begin(
     )
 
 
-def take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, reached):
+def take(
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_meta: Array[Word],
+    k: Word,
+    row: Array[Word],
+    way: Array[Word],
+    table: Array[Hash],
+    notes: Array[Word],
+    tally: Array[Word],
+    new: Array[Word],
+    seen: Array[Word],
+    reached: Array[Word],
+) -> None:
     """Take a step of the batch. Check the step, then the state after it."""
     tally[STEPS] += 1
     tally[LENGTH] += 1
@@ -192,11 +254,35 @@ def take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, 
 
 
 def wander(
-    first, first_at, row, way, cand, cand_at, cand_tail, cand_meta, table, room, notes, tally,
-    draws,
-    evaluated, saved, enabled, moving, new, seen, reached, reached_before, guide, masks, taken,
-    changing, steps, walks, budget,
-):  # fmt: skip
+    first: Array[Word],
+    first_at: Array[Word],
+    row: Array[Word],
+    way: Array[Word],
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    table: Array[Hash],
+    room: Word,
+    notes: Array[Word],
+    tally: Array[Word],
+    draws: Array[Hash],
+    evaluated: Array[Word],
+    saved: Array[Word],
+    enabled: Array[Word],
+    moving: Array[Word],
+    new: Array[Word],
+    seen: Array[Word],
+    reached: Array[Word],
+    reached_before: Array[Word],
+    guide: Array[Word],
+    masks: Array[Word],
+    taken: Array[Word],
+    changing: Array[Word],
+    steps: Word,
+    walks: Word,
+    budget: Word,
+) -> bool:
     """Run `walks` random walks of at most `steps` steps each.
 
     Returns False after `budget` steps, after the last walk, at a violation, or at an expression
@@ -233,7 +319,7 @@ def wander(
             notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
             tail = tally[TAIL]
             successors(
-                row, 0, tail, np.uint64(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated
+                row, 0, tail, Hash(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated
             )
             if notes[UNDEFINED] != 0:
                 return False

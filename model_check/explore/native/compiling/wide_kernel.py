@@ -8,8 +8,12 @@ About one in a hundred others passes it.
 
 from __future__ import annotations
 
-import numpy as np
-
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    UInt32,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import (
     extra_at,
     holds_print,
@@ -21,30 +25,33 @@ from model_check.explore.native.compiling.runtime import (
 WIDE = 1
 
 
-def sieve_bits(extra):
+def sieve_bits(extra: Hash) -> Hash:
     """The bits of a fingerprint within its word of a sieve."""
-    one, low = np.uint64(1), np.uint64(63)
-    return (
-        one << (extra & low)
-        | one << (extra >> np.uint64(6) & low)
-        | one << (extra >> np.uint64(12) & low)
-    )
+    one, low = Hash(1), Hash(63)
+    return one << (extra & low) | one << (extra >> Hash(6) & low) | one << (extra >> Hash(12) & low)
 
 
-def fill_sieve(prints, count, sieve):
+def fill_sieve(prints: Array[UInt32], count: Word, sieve: Array[Hash]) -> None:
     """Add fingerprints to a sieve."""
     for k in range(count):
         sieve[home(print_at(prints, k, WIDE), sieve.size)] |= sieve_bits(extra_at(prints, k, WIDE))
 
 
-def sift(prints, count, sieve, marks):
+def sift(prints: Array[UInt32], count: Word, sieve: Array[Hash], marks: Array[bool]) -> None:
     """Mark the fingerprints that a sieve may hold."""
     for k in range(count):
         bits = sieve_bits(extra_at(prints, k, WIDE))
         marks[k] = sieve[home(print_at(prints, k, WIDE), sieve.size)] & bits == bits
 
 
-def look_up(prints, count, table, shards, shard_size, marks):
+def look_up(
+    prints: Array[UInt32],
+    count: Word,
+    table: Array[UInt32],
+    shards: Word,
+    shard_size: Word,
+    marks: Array[bool],
+) -> None:
     """Mark the fingerprints that a table holds."""
     for k in range(count):
         mark = print_at(prints, k, WIDE)

@@ -14,10 +14,16 @@ with the ties of the order in place of the label.
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Callable
 
 import numpy as np
 
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Word,
+    generated,
+)
 from model_check.explore.native.compiling.kernel import (
     ACCEPTED,
     EDGES,
@@ -70,29 +76,56 @@ SIBLINGS = 64
 
 # Placeholders for the generated functions and constants.
 HEADER = WATCHES = 0
-core_hash: Any = None
-shade: Any = None
-key_of: Any = None
-same_core: Any = None
-within: Any = None
-covered: Any = None
-saturate: Any = None
+core_hash: Callable[[Array[Word], Word], Hash] = generated
+shade: Callable[[Array[Word], Word, Array[Word]], None] = generated
+key_of: Callable[[Array[Word], Word, Word], tuple[Hash, Word, Word]] = generated
+same_core: Callable[[Array[Word], Word, Word, Array[Word], Word, Word], bool] = generated
+within: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], bool] = generated
+covered: Callable[
+    [Array[Word], Word, Word, Array[Word], Word, Word, Array[Word], Word, Word, Word], bool
+] = generated
+saturate: Callable[
+    [
+        Array[Word],
+        Word,
+        Word,
+        Array[Word],
+        Array[Word],
+        Array[Hash],
+        Array[Word],
+        Array[Word],
+        Array[Word],
+        Array[Word],
+        Array[Word],
+    ],
+    Word,
+] = generated
 
 
-def mark_of(rows, start, tail):
+def mark_of(rows: Array[Word], start: Word, tail: Word) -> tuple[Hash, Word]:
     """The mark of a row, and the ties of its order."""
     key, order, ties = key_of(rows, start, tail)
-    return max(key >> 32, 1) << 32 | np.uint64(order), ties
+    return max(key >> 32, 1) << 32 | Hash(order), ties
 
 
-def note_step(kept, at, tail, rows, start, more, origin, notes, seen):
+def note_step(
+    kept: Array[Word],
+    at: Word,
+    tail: Word,
+    rows: Array[Word],
+    start: Word,
+    more: Word,
+    origin: Word,
+    notes: Array[Word],
+    seen: Array[Word],
+) -> None:
     """Check a step, and note it if it is the first bad one."""
     bad = check_step(kept, at, tail, rows, start, more, notes, seen)
     if bad != NONE and (notes[STEP_BAD] == NONE or origin < notes[STEP_BAD]):
         notes[STEP_BAD], notes[STEP_PROPERTY] = origin, bad
 
 
-def has_all(rows, start, tail, other, length):
+def has_all(rows: Array[Word], start: Word, tail: Word, other: Word, length: Word) -> bool:
     """Whether a row has the tail and all bits of another one with the same core."""
     missing = tail ^ length
     for j in range(FIXED_WORDS):
@@ -102,7 +135,19 @@ def has_all(rows, start, tail, other, length):
     return missing == 0
 
 
-def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen):
+def mark_steps(
+    kept: Array[Word],
+    at: Word,
+    tail: Word,
+    first: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    marks: Array[Hash],
+    meta: Array[Word],
+    siblings: Array[Word],
+    notes: Array[Word],
+    seen: Array[Word],
+) -> None:
     """Check the steps of a state, which are the rows from `first` on, and mark them.
 
     Several steps often lead to one core. `siblings` has the last row for each hash, plus 1.
@@ -134,7 +179,19 @@ def mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, note
         note_step(kept, at, tail, kept, at, tail, notes[IDLE], notes, seen)
 
 
-def expand_part(parents, low, high, kept, cand, cand_at, marks, meta, notes, counts, seen):
+def expand_part(
+    parents: Array[Word],
+    low: Word,
+    high: Word,
+    kept: Array[Word],
+    cand: Array[Word],
+    cand_at: Array[Word],
+    marks: Array[Hash],
+    meta: Array[Word],
+    notes: Array[Word],
+    counts: Array[Word],
+    seen: Array[Word],
+) -> None:
     """Phase 1 for the parents low..high-1. The rows from `notes[ROWS]` on are this worker's."""
     siblings = np.zeros(SIBLINGS, np.int64)
     for p in range(low, high):
@@ -146,27 +203,31 @@ def expand_part(parents, low, high, kept, cand, cand_at, marks, meta, notes, cou
         if expandable(kept, at, tail, notes):
             first = notes[ROWS]
             notes[POSITION], notes[IDLE] = 0, NONE
-            successors(kept, at, tail, np.uint64(0), p, cand, cand_at, marks, meta, notes, counts)
+            successors(kept, at, tail, Hash(0), p, cand, cand_at, marks, meta, notes, counts)
             notes[GENERATED] += notes[POSITION]
             mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen)
         if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             return
 
 
-def mark_initial(count, cand, cand_at, marks, meta):
+def mark_initial(
+    count: Word, cand: Array[Word], cand_at: Array[Word], marks: Array[Hash], meta: Array[Word]
+) -> None:
     """Mark initial states, as if each were the only successor of its parent."""
     for k in range(count):
         marks[k], ties = mark_of(cand, cand_at[k], cand_at[k + 1] - cand_at[k] - FIXED_WORDS)
         meta[k] = k << 40 | ties << 8
 
 
-def prefetch_row(rows, at):
+def prefetch_row(rows: Array[Word], at: Word) -> None:
     """Ask for a row and its header."""
     for line in range((HEADER + FIXED_WORDS + 19) // 8):
         prefetch(rows, at - HEADER + 8 * line)
 
 
-def tail_near(rows, start, length, word, j):
+def tail_near(
+    rows: Array[Word], start: Word, length: Word, word: Word, j: Word
+) -> tuple[Word, Word]:
     """Whether a tail contains a word, and the place after it. The search begins at place j."""
     if j < length and rows[start + j] == word:
         return True, j + 1
@@ -178,7 +239,16 @@ def tail_near(rows, start, length, word, j):
     return there, j + int(there)
 
 
-def add_sent(kept, at, tail, most, sent, sent_at, notes, seen):
+def add_sent(
+    kept: Array[Word],
+    at: Word,
+    tail: Word,
+    most: Word,
+    sent: Array[Word],
+    sent_at: Array[Word],
+    notes: Array[Word],
+    seen: Array[Word],
+) -> tuple[Word, Word]:
     """Add the messages of some steps that only send to a row, up to a tail of `most` words.
 
     Returns the length of the tail, and how many steps had a new message. If these steps are in
@@ -198,36 +268,48 @@ def add_sent(kept, at, tail, most, sent, sent_at, notes, seen):
         for j in range(start + FIXED_WORDS, sent_at[k + 1]):
             there, near = tail_near(kept, at + FIXED_WORDS, tail, sent[j], near)
             if not there:
-                tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], np.uint64(0))
+                tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], Hash(0))
         shade(kept, at, notes)
         added += 1
     notes[ROWS] = notes[WORDS] = 0
     return tail, added
 
 
-def may_stutter(kept, at, tail, notes, seen):
+def may_stutter(
+    kept: Array[Word], at: Word, tail: Word, notes: Array[Word], seen: Array[Word]
+) -> bool:
     """Whether a step that keeps the core is free of errors and violations."""
     good = check_step(kept, at, tail, kept, at, tail, notes, seen) == NONE
     return good and notes[UNDEFINED] == 0
 
 
-def is_good(kept, at, tail, notes, seen):
+def is_good(kept: Array[Word], at: Word, tail: Word, notes: Array[Word], seen: Array[Word]) -> bool:
     """Whether a saturated state is free of errors and violations."""
     return check_state(kept, at, tail, notes, seen) == NONE and notes[UNDEFINED] == 0
 
 
-def offset_for(place, mark):
+def offset_for(place: Hash, mark: Hash) -> Word:
     """The offset in a place of the table, if it has the key of this mark; else 0."""
-    return np.int64(place & HALF) if (place ^ mark) >> 32 == 0 else 0
+    return Word(place & HALF) if (place ^ mark) >> 32 == 0 else 0
 
 
-def find_cover(rows, start, tail, mark, ties, kept, table, cursor, notes):
+def find_cover(
+    rows: Array[Word],
+    start: Word,
+    tail: Word,
+    mark: Hash,
+    ties: Word,
+    kept: Array[Word],
+    table: Array[Hash],
+    cursor: Array[Word],
+    notes: Array[Word],
+) -> Word:
     """The offset of a kept state that covers a row; 0 if there is none.
 
     The audit gets the one with the greatest hash: the first one depends on the number of workers.
     """
-    spot, order = home(mark, table.size), np.int64(mark & HALF)
-    best, greatest = 0, np.uint64(0)
+    spot, order = home(mark, table.size), Word(mark & HALF)
+    best, greatest = 0, Hash(0)
     while table[spot] != 0:
         at = offset_for(table[spot], mark)
         if at != 0:
@@ -242,7 +324,7 @@ def find_cover(rows, start, tail, mark, ties, kept, table, cursor, notes):
     return best
 
 
-def shaded(kept, at):
+def shaded(kept: Array[Word], at: Word) -> Word:
     """The number of bits in a state's shadows. If these are exact, its cover has as many."""
     count = 0
     for j in range(HEADER - 2):
@@ -250,9 +332,17 @@ def shaded(kept, at):
     return count
 
 
-def retire(at, tail, mark, ties, kept, table, notes):
+def retire(
+    at: Word,
+    tail: Word,
+    mark: Hash,
+    ties: Word,
+    kept: Array[Word],
+    table: Array[Hash],
+    notes: Array[Word],
+) -> tuple[Word, Word]:
     """Take the states that a new row covers out of the table. Counts these, and the others."""
-    spot, order = home(mark, table.size), np.int64(mark & HALF)
+    spot, order = home(mark, table.size), Word(mark & HALF)
     left = retired = 0
     while table[spot] != 0:
         old = offset_for(table[spot], mark)
@@ -270,7 +360,7 @@ def retire(at, tail, mark, ties, kept, table, notes):
     return retired, left
 
 
-def crowded_mark(kept, at, tail, mark):
+def crowded_mark(kept: Array[Word], at: Word, tail: Word, mark: Hash) -> Hash:
     """The mark of a state whose core has no room: the key also hashes the messages.
 
     The lowest 8 bits of the key stay, because they choose the worker.
@@ -279,7 +369,7 @@ def crowded_mark(kept, at, tail, mark):
     return mark ^ whole << 40
 
 
-def occupy(table, place):
+def occupy(table: Array[Hash], place: Hash) -> Word:
     """Write a place into the first free spot. Returns 1 if the spot was never used, else 0."""
     spot = home(place, table.size)
     while table[spot] & HALF != 0:
@@ -289,7 +379,7 @@ def occupy(table, place):
     return int(unused)
 
 
-def rehash(old, new):
+def rehash(old: Array[Hash], new: Array[Hash]) -> Word:
     """Move the places of a table into another one. Returns their number."""
     taken = 0
     for i in range(old.size):
@@ -298,9 +388,18 @@ def rehash(old, new):
     return taken
 
 
-def keep_row(at, tail, mark, ties, kept, table, cursor, notes):
+def keep_row(
+    at: Word,
+    tail: Word,
+    mark: Hash,
+    ties: Word,
+    kept: Array[Word],
+    table: Array[Hash],
+    cursor: Array[Word],
+    notes: Array[Word],
+) -> Word:
     """Enter a saturated row into the table. Returns its fate, as `admit` has it."""
-    kept[at - 1] = tail << 33 | np.int64(mark & HALF)
+    kept[at - 1] = tail << 33 | Word(mark & HALF)
     retired, left = 0, CROWD
     if cursor[PROBING] == 0:
         retired, left = retire(at, tail, mark, ties, kept, table, notes)
@@ -309,12 +408,12 @@ def keep_row(at, tail, mark, ties, kept, table, cursor, notes):
         known = find_cover(kept, at, tail, mark, ties, kept, table, cursor, notes)
         if known != 0:
             return -known
-    cursor[TAKEN] += occupy(table, mark >> 32 << 32 | np.uint64(at))
+    cursor[TAKEN] += occupy(table, mark >> 32 << 32 | Hash(at))
     cursor[END] = at + FIXED_WORDS + tail
     return retired << 32 | at
 
 
-def take_room(cursor, words):
+def take_room(cursor: Array[Word], words: Word) -> Word:
     """The offset for a new row; 0 if this worker needs another block."""
     if cursor[END] + HEADER + words > cursor[LIMIT] and cursor[SPARE] != NONE:
         cursor[END], cursor[LIMIT] = cursor[SPARE], cursor[SPARE] + BLOCK
@@ -322,17 +421,26 @@ def take_room(cursor, words):
     return cursor[END] + HEADER if cursor[END] + HEADER + words <= cursor[LIMIT] else 0
 
 
-def collect_own(marks, spans, mine, own):
+def collect_own(
+    marks: Array[Hash], spans: Array[Word], mine: Array[bool], own: Array[Word]
+) -> Word:
     """List the successors whose keys a worker owns. `spans` has both ends of each worker's rows."""
     count = 0
     for i in range(0, spans.size, 2):
         for k in range(spans[i], spans[i + 1]):
             own[count] = k
-            count += int(marks[k] != 0) & int(mine[np.int64(marks[k] >> 32 & 255)])
+            count += int(marks[k] != 0) & int(mine[Word(marks[k] >> 32 & 255)])
     return count
 
 
-def look_ahead(first, count, own, kept, table, marks):
+def look_ahead(
+    first: Word,
+    count: Word,
+    own: Array[Word],
+    kept: Array[Word],
+    table: Array[Hash],
+    marks: Array[Hash],
+) -> None:
     """Ask for the memory that later successors need: first their places, then the rows there."""
     for i in range(first + 2 * AHEAD, min(count, first + 3 * AHEAD)):
         prefetch(table, home(marks[own[i]], table.size))
@@ -345,9 +453,25 @@ def look_ahead(first, count, own, kept, table, marks):
 
 
 def admit(
-    parents, own, fates, cursor, kept, table, cand, cand_at, marks, meta,
-    sent, sent_at, sent_marks, sent_meta, notes, unused, sends, seen,
-):  # fmt: skip
+    parents: Array[Word],
+    own: Array[Word],
+    fates: Array[Word],
+    cursor: Array[Word],
+    kept: Array[Word],
+    table: Array[Hash],
+    cand: Array[Word],
+    cand_at: Array[Word],
+    marks: Array[Hash],
+    meta: Array[Word],
+    sent: Array[Word],
+    sent_at: Array[Word],
+    sent_marks: Array[Hash],
+    sent_meta: Array[Word],
+    notes: Array[Word],
+    unused: Array[Word],
+    sends: Array[Word],
+    seen: Array[Word],
+) -> None:
     """Phase 2: decide on the successors `own`, from `cursor[DECIDED]` on, while there is room.
 
     The *fate* of a covered successor is minus the offset of its cover. That of a new state is
@@ -386,6 +510,6 @@ def admit(
                 copy_words(kept, at, cand, start, FIXED_WORDS + tail)
                 shade(kept, at, notes)
         notes[UNDEFINED] = 0
-        tail, _ = forget(kept, at, tail, np.uint64(0), notes)
+        tail, _ = forget(kept, at, tail, Hash(0), notes)
         fates[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
     cursor[DECIDED] = cursor[OWNED]

@@ -1,9 +1,17 @@
 """Answers the questions of the loops. The program of a spec repeats the text of these functions."""
 
-from typing import Any
+from __future__ import annotations
+
+from collections.abc import Callable
 
 import numpy as np
 
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Word,
+    generated,
+)
 from model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,
@@ -19,17 +27,37 @@ from model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, UN
 from model_check.explore.native.compiling.runtime import part_of
 
 # Placeholders for the generated functions and constants (`../program.py`).
-own_steps: Any = None
-left_scope: Any = None
-step_flags: Any = None
-test_flags: Any = None
-fate_of: Any = None
-kind_of: Any = None
-renamed: Any = None
+own_steps: Callable[
+    [
+        Word,
+        Array[Word],
+        Word,
+        Word,
+        Hash,
+        Word,
+        Array[Word],
+        Array[Word],
+        Array[Hash],
+        Array[Word],
+        Array[Word],
+        Array[Word],
+    ],
+    None,
+] = generated
+left_scope: Callable[[Array[Word]], Word] = generated
+step_flags: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], Word] = (
+    generated
+)
+test_flags: Callable[
+    [Word, Word, Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], Word
+] = generated
+fate_of: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], Word] = generated
+kind_of: Callable[[Array[Word], Word, Word, Array[Word]], Word] = generated
+renamed: Callable[[Array[Word], Word, Word, Word, Array[Word]], None] = generated
 FIXED_WORDS = FIRST_ACTION = 0
 
 
-def answer(H, question, first, second, third):
+def answer(H: Array[Word], question: Word, first: Word, second: Word, third: Word) -> Word:
     """The entry of the program."""
     notes = part_of(H, H[At.NOTES], H[H[At.NOTES] + Item.COUNT])
     if question == Question.RENAME:
@@ -55,7 +83,7 @@ def answer(H, question, first, second, third):
     return DOUBT if notes[UNDEFINED] != 0 or notes[FULL] != 0 else flags
 
 
-def take_steps(H, group, node, tail, notes):
+def take_steps(H: Array[Word], group: Word, node: Word, tail: Word, notes: Array[Word]) -> Word:
     """Write the successors of `Short.ROW` by a group of actions, each with its flags.
 
     Returns the flags of the actions that would leave the scope.
@@ -64,9 +92,7 @@ def take_steps(H, group, node, tail, notes):
     rows, offsets = part_of(H, Long.SUCCESSORS, MOST_ITEMS), part_of(H, Long.OFFSETS, MOST_STEPS)
     flags, tries = part_of(H, Long.FLAGS, MOST_STEPS), part_of(H, Short.TRIES, MOST_WORDS)
     hashes = np.empty(MOST_STEPS, np.uint64)
-    own_steps(
-        group, H, Short.ROW, tail, np.uint64(0), node, rows, offsets, hashes, flags, notes, tries
-    )
+    own_steps(group, H, Short.ROW, tail, Hash(0), node, rows, offsets, hashes, flags, notes, tries)
     H[Long.FLAGS + Item.COUNT] = notes[ROWS] if notes[UNDEFINED] == 0 else 0
     for k in range(H[Long.FLAGS + Item.COUNT]):
         action = FIRST_ACTION << (flags[k] & 255)

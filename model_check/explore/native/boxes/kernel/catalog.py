@@ -6,6 +6,13 @@ contents: the value in this heap, or 0 until it is read; and its length. *Mail* 
 messages. Its entry lists labels, each with up to 64 of the messages.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Int32,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     clear,
@@ -38,12 +45,12 @@ from model_check.explore.native.boxes.kernel.values import (
 from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
-def catalog_of(dialect):
+def catalog_of(dialect: Word) -> Word:
     """The vector with a catalog."""
     return Long.CATALOGS + Vector.SIZE * dialect
 
 
-def add_pages(H, dialect, count):
+def add_pages(H: Array[Word], dialect: Word, count: Word) -> None:
     """Forget what the last words of a catalog meant in the heap that they come from."""
     end = H[catalog_of(dialect) + Vector.START] + H[catalog_of(dialect) + Vector.COUNT]
     entry = end - count + Cell.FIELDS
@@ -52,7 +59,7 @@ def add_pages(H, dialect, count):
         entry = end_of(H, entry) + Cell.FIELDS
 
 
-def new_entry(H, value, count):
+def new_entry(H: Array[Word], value: Word, count: Word) -> Word:
     """The address of a value's new entry. It holds until the next entry is made."""
     catalog = catalog_of(H[At.DIALECT])
     entry = extend(H, Arena.LASTING, catalog, Cell.FIELDS + count) + Cell.FIELDS
@@ -61,21 +68,21 @@ def new_entry(H, value, count):
     return entry
 
 
-def write_plain(H, value):
+def write_plain(H: Array[Word], value: Word) -> Word:
     """The place of a local state or a shared value in the catalog."""
     if H[value + Item.WRITTEN] == 0:
         copy_words(H, new_entry(H, value, H[At.FIXED] + 1), H, value, H[At.FIXED] + 1)
     return H[value + Item.WRITTEN]
 
 
-def write_list(H, value, parts):
+def write_list(H: Array[Word], value: Word, parts: Word) -> None:
     """Make the entry of a value whose parts have entries."""
     entry = new_entry(H, value, H[parts + Item.COUNT])
     for i in range(H[parts + Item.COUNT]):
         H[entry + i] = H[H[parts + i] + Item.WRITTEN]
 
 
-def write_set(H, members):
+def write_set(H: Array[Word], members: Word) -> Word:
     """The place of a set of local states."""
     if H[members + Item.WRITTEN] == 0:
         for i in range(members, end_of(H, members)):
@@ -84,7 +91,7 @@ def write_set(H, members):
     return H[members + Item.WRITTEN]
 
 
-def write_label(H, label):
+def write_label(H: Array[Word], label: Word) -> Word:
     """The place of a label."""
     if H[label + Item.WRITTEN] == 0:
         shared = write_plain(H, H[label]) if H[label] != 0 else 0
@@ -95,7 +102,7 @@ def write_label(H, label):
     return H[label + Item.WRITTEN]
 
 
-def mail_of(H, messages):
+def mail_of(H: Array[Word], messages: Word) -> Word:
     """A set of messages as a value."""
     count = H[At.WIDTH]
     while count > 0 and H[messages + count - 1] == 0:
@@ -103,7 +110,7 @@ def mail_of(H, messages):
     return intern(H, Table.MAIL, messages, count, -Item.WRITTEN)
 
 
-def write_mail(H, mail):
+def write_mail(H: Array[Word], mail: Word) -> Word:
     """The place of a set of messages."""
     if H[mail + Item.WRITTEN] == 0:
         H[Long.MAPPED + Item.COUNT] = 0
@@ -121,7 +128,7 @@ def write_mail(H, mail):
     return H[mail + Item.WRITTEN]
 
 
-def write_row(H, vector, box):
+def write_row(H: Array[Word], vector: Word, box: Word) -> None:
     """Append the row of a box to a vector. Of a covered box, only its origin still matters."""
     row = extend(H, Arena.PASSING, vector, Box.SETS + H[At.NODES])
     copy_words(H, row, H, box, Box.SHARED)
@@ -134,14 +141,14 @@ def write_row(H, vector, box):
             H[row + Box.SETS + node] = write_set(H, H[box + Box.SETS + node])
 
 
-def read_shared(H, entry):
+def read_shared(H: Array[Word], entry: Word) -> Word:
     """The shared value of an entry."""
     if H[entry + Cell.VALUE] == 0:
         H[entry + Cell.VALUE] = shared_of(H, entry)
     return H[entry + Cell.VALUE]
 
 
-def read_set(H, start, entry):
+def read_set(H: Array[Word], start: Word, entry: Word) -> Word:
     """The set of an entry, in the catalog that begins at `start`."""
     if H[entry + Cell.VALUE] == 0:
         H[Long.MAPPED + Item.COUNT] = 0
@@ -154,7 +161,7 @@ def read_set(H, start, entry):
     return H[entry + Cell.VALUE]
 
 
-def read_label(H, start, entry):
+def read_label(H: Array[Word], start: Word, entry: Word) -> Word:
     """The label of an entry."""
     if H[entry + Cell.VALUE] == 0:
         begin_label(H, read_shared(H, start + H[entry]) if H[entry] != 0 else 0)
@@ -164,7 +171,7 @@ def read_label(H, start, entry):
     return H[entry + Cell.VALUE]
 
 
-def read_mail(H, start, entry):
+def read_mail(H: Array[Word], start: Word, entry: Word) -> Word:
     """The set of messages of an entry."""
     if H[entry + Cell.VALUE] == 0:
         clear(H, Short.IMAGE, H[At.CAPACITY])
@@ -176,7 +183,7 @@ def read_mail(H, start, entry):
     return H[entry + Cell.VALUE]
 
 
-def read_row(H, rows, number):
+def read_row(H: Array[Word], rows: Array[Int32], number: Word) -> None:
     """Make `Short.OFFER` the box of a row."""
     box, row = Short.OFFER, number * (Box.SETS + H[At.NODES])
     start = H[catalog_of(rows[row + Box.DIALECT]) + Vector.START]

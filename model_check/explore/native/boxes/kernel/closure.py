@@ -1,5 +1,11 @@
 """Closes the sets of a box under silent steps, and collects the other steps as *exits*."""
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -47,13 +53,13 @@ from model_check.explore.native.boxes.kernel.values import (
 )
 
 
-def saturate(H, box):
+def saturate(H: Array[Word], box: Word) -> None:
     """Take all silent steps of a box, and send what costs no local state."""
     while advance(H, box):
         pass
 
 
-def advance(H, box):
+def advance(H: Array[Word], box: Word) -> bool:
     """Close each set once, for the present messages. Returns whether the box has changed."""
     known = 0
     # A shadow says nothing about a message that is first met here. So all is then done again.
@@ -76,7 +82,7 @@ def advance(H, box):
     return changes != 0
 
 
-def closure_of(H, box, node):
+def closure_of(H: Array[Word], box: Word, node: Word) -> Word:
     """The closure of a node's set in a box. Boxes that look alike to the node share it."""
     members = H[box + Box.SETS + node]
     live, shadow = fates_of(H, members) + Fates.LIVE, shadow_of(H, box)
@@ -96,7 +102,7 @@ def closure_of(H, box, node):
     return closure
 
 
-def still_fits(H, closure):
+def still_fits(H: Array[Word], closure: Word) -> bool:
     """Whether a closure was made for the present `Short.RECEIVED` and `Short.THERE`."""
     width, difference = H[closure + Closure.WIDTH], 0
     received = closure + Closure.BITS + width
@@ -109,7 +115,7 @@ def still_fits(H, closure):
     return difference == 0
 
 
-def closure_memo(H, members, node):
+def closure_memo(H: Array[Word], members: Word, node: Word) -> Word:
     """Where the closure is remembered. The question has all that the closure depends on."""
     H[Short.KEY], H[Short.KEY + 1] = H[At.SHARED], members
     for j in range(H[At.WIDTH]):
@@ -118,7 +124,7 @@ def closure_memo(H, members, node):
     return memo(H, Table.CLOSURES, 2 + 2 * H[At.WIDTH])
 
 
-def close(H, members):
+def close(H: Array[Word], members: Word) -> Word:
     """Make a closure. Its *roots* are local states from which silent steps reach all others."""
     stamp, flags, root = begin_exits(H), 0, H[members]
     H[Long.MEMBERS + Item.COUNT] = H[Long.ROOTS + Item.COUNT] = 0
@@ -139,7 +145,7 @@ def close(H, members):
     return end_exits(H, set_of(H, Long.MEMBERS), flags)
 
 
-def least_unseen(H, members, stamp):
+def least_unseen(H: Array[Word], members: Word, stamp: Word) -> Word:
     """The next root; 0 if all members are reached."""
     least = 0
     for i in range(members, end_of(H, members)):
@@ -150,7 +156,7 @@ def least_unseen(H, members, stamp):
     return least
 
 
-def spread(H, root, stamp):
+def spread(H: Array[Word], root: Word, stamp: Word) -> Word:
     """Follow the silent steps from a root, breadth-first. Returns the flags of all steps met."""
     H[root + Local.SEEN] = H[root + Local.ROOT] = stamp
     at, level, flags = end_of(H, Long.MEMBERS), 0, 0
@@ -167,7 +173,7 @@ def spread(H, root, stamp):
     return flags
 
 
-def follow(H, local, steps, root, level, stamp):
+def follow(H: Array[Word], local: Word, steps: Word, root: Word, level: Word, stamp: Word) -> Word:
     """Take the enabled steps of a local state. Returns their flags."""
     start, flags = H[steps + Vector.START], 0
     has_wide_tests = H[At.OPEN] & H[At.WIDE_STEP_FLAGS]
@@ -194,7 +200,7 @@ def follow(H, local, steps, root, level, stamp):
     return flags
 
 
-def news_in(H, label):
+def news_in(H: Array[Word], label: Word) -> Word:
     """A label without the messages that are there, dead or loose; 0 if its step is silent."""
     begin_label(H, H[label])
     for i in range(label + 1, end_of(H, label)):
@@ -204,7 +210,7 @@ def news_in(H, label):
     return label if H[Long.LABEL + Item.COUNT] == H[label + Item.COUNT] else end_label(H)
 
 
-def add_transition(H, local, target, label):
+def add_transition(H: Array[Word], local: Word, target: Word, label: Word) -> None:
     """Note what wide tests see of a step: two views, and the new shared value or 0."""
     before, after = view_of(H, local, STEP_VIEW), view_of(H, target, STEP_VIEW)
     shared = H[label] if label != 0 else 0
@@ -215,7 +221,7 @@ def add_transition(H, local, target, label):
         push(H, Long.TRANSITIONS, transition)
 
 
-def begin_exits(H):
+def begin_exits(H: Array[Word]) -> Word:
     """Begin to collect steps. Returns the stamp of this collection."""
     H[Long.VISIBLE + Item.COUNT] = H[Long.LABELS + Item.COUNT] = 0
     H[Long.TRANSITIONS + Item.COUNT] = 0
@@ -223,7 +229,7 @@ def begin_exits(H):
     return new_stamp(H)
 
 
-def add_exit(H, label, target, level, stamp):
+def add_exit(H: Array[Word], label: Word, target: Word, level: Word, stamp: Word) -> None:
     """Note a step that is not silent. The steps of one label form a chain."""
     if H[label + Item.MARK] != stamp:
         H[label + Item.MARK], H[label + Label.LAST] = stamp, 0
@@ -237,7 +243,7 @@ def add_exit(H, label, target, level, stamp):
     H[Long.VISIBLE + Item.COUNT] += 3
 
 
-def list_targets(H, label):
+def list_targets(H: Array[Word], label: Word) -> None:
     """Fill `Long.TARGETS`. The first is nearest to a root, so it is likely to reach the others."""
     at = best = H[label + Label.LAST]
     H[Long.TARGETS + Item.COUNT] = 1
@@ -249,7 +255,7 @@ def list_targets(H, label):
     H[Long.TARGETS] = H[best]
 
 
-def end_exits(H, members, flags):
+def end_exits(H: Array[Word], members: Word, flags: Word) -> Word:
     """The closure with the collected steps. Joint steps have no `members`, and are all exits."""
     width = H[At.WIDTH]
     closure = allocate(H, Arena.PASSING, Closure.BITS + 4 * width)

@@ -1,5 +1,12 @@
 """The one function that Python calls, so that the loops are compiled once."""
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Int32,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.catalog import add_pages, catalog_of, read_row
 from model_check.explore.native.boxes.kernel.closure import advance, saturate
 from model_check.explore.native.boxes.kernel.cover import has_messages, rename_box
@@ -41,7 +48,9 @@ class Command:
     BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, FIND_HOLDER, RENAME_LABEL = range(8, 14)
 
 
-def run(H, rows, command, first, second, third):
+def run(
+    H: Array[Word], rows: Array[Int32], command: Word, first: Word, second: Word, third: Word
+) -> Word:
     """Do a command. Returns its result, or 0."""
     if command == Command.BEGIN:
         begin(H, first, second, third)
@@ -76,7 +85,7 @@ def run(H, rows, command, first, second, third):
     return 0
 
 
-def loosen(H, kinds, permits):
+def loosen(H: Array[Word], kinds: Word, permits: Word) -> None:
     """Choose the loose kinds of messages, and the joint actions that lose their guards."""
     H[At.LOOSE_KINDS], H[At.PERMITS] = kinds, permits | 1
     clear(H, Short.LOOSE, H[At.CAPACITY])
@@ -84,7 +93,7 @@ def loosen(H, kinds, permits):
         note_if_loose(H, message)
 
 
-def box_of_state(H, row, size):
+def box_of_state(H: Array[Word], row: Word, size: Word) -> Word:
     """A new box with one state."""
     box = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
     begin_label(H, 0)
@@ -99,7 +108,7 @@ def box_of_state(H, row, size):
     return box
 
 
-def box_after(H, box, at):
+def box_after(H: Array[Word], box: Word, at: Word) -> Word:
     """A new box, after an exit."""
     take_exit(H, box, at)
     after = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
@@ -107,14 +116,14 @@ def box_after(H, box, at):
     return after
 
 
-def examine(H, box):
+def examine(H: Array[Word], box: Word) -> Word:
     """Saturate a box, and list its exits. Returns all its flags."""
     turn_to(H, H[box + Box.SHARED])
     saturate(H, box)
     return 0 if H[At.TROUBLE] else flags_of(H, box) | list_exits(H, box)
 
 
-def rename_label(H, label, order):
+def rename_label(H: Array[Word], label: Word, order: Word) -> Word:
     """A renamed label."""
     begin_label(H, shared_image(H, H[label], order) if H[label] != 0 else 0)
     for i in range(label + 1, end_of(H, label)):
@@ -122,7 +131,7 @@ def rename_label(H, label, order):
     return kept_label(H)
 
 
-def find_holder(H, rows, single):
+def find_holder(H: Array[Word], rows: Array[Int32], single: Word) -> Word:
     """For the audit: make `Short.OFFER` a box among some rows that covers a box of one state.
 
     Returns the order that renames the state, or -1. The index has no part in this.
@@ -136,7 +145,7 @@ def find_holder(H, rows, single):
     return -1
 
 
-def holds_state(H, single, order):
+def holds_state(H: Array[Word], single: Word, order: Word) -> bool:
     """Whether a state of `Short.OFFER` covers a renamed state."""
     for node in range(H[At.NODES]):
         local = local_image(H, H[H[single + Box.SETS + node]], order)

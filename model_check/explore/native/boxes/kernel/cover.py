@@ -7,8 +7,14 @@ boxes, and a summary word for each *shelf* of 64 blocks.
 - Each full block says for each message which boxes have it in their shadow.
 """
 
+from __future__ import annotations
+
 import numpy as np
 
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -42,12 +48,12 @@ from model_check.explore.native.boxes.kernel.values import (
 from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
-def box_at(H, number):
+def box_at(H: Array[Word], number: Word) -> Word:
     """A kept box of the present task."""
     return H[H[Vector.BOXES + Vector.START] + number]
 
 
-def keep(H, offer):
+def keep(H: Array[Word], offer: Word) -> Word:
     """Keep a copy of a box, and return it."""
     number = H[Vector.BOXES + Vector.COUNT]
     box = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
@@ -70,7 +76,7 @@ def keep(H, offer):
     return box
 
 
-def begin_block(H, column, block):
+def begin_block(H: Array[Word], column: Word, block: Word) -> None:
     """Let a column reach a block. Its summary is the vector after it."""
     summary = column + Vector.SIZE
     extend(H, Arena.PASSING, column, block + 1 - H[column + Vector.COUNT])
@@ -78,14 +84,14 @@ def begin_block(H, column, block):
     add_bit(H, H[summary + Vector.START], block)
 
 
-def lacking(H, vector, number):
+def lacking(H: Array[Word], vector: Word, number: Word) -> Word:
     """For a block: the boxes that lack each message. For a shelf: the blocks in which all do."""
     if number < H[vector + Vector.COUNT]:
         return H[H[vector + Vector.START] + number]
     return Long.ZEROS
 
 
-def end_block(H, block):
+def end_block(H: Array[Word], block: Word) -> None:
     """Index the messages of a full block. Loose ones are in most boxes, and are left out."""
     size = 64 * H[At.CAPACITY]
     if block & 63 == 0:
@@ -104,7 +110,7 @@ def end_block(H, block):
             add_bit(H, blocks + message, block & 63)
 
 
-def is_covered(H, box, first):
+def is_covered(H: Array[Word], box: Word, first: Word) -> bool:
     """Whether a kept box from number `first` on covers a renaming of a box, and is uncovered."""
     orders, count = orders_of(H, H[At.SHARED]), H[Vector.BOXES + Vector.COUNT]
     if first == count:
@@ -126,7 +132,7 @@ def is_covered(H, box, first):
     return False
 
 
-def is_covered_as(H, box, order, first, shelves):
+def is_covered_as(H: Array[Word], box: Word, order: Word, first: Word, shelves: Word) -> bool:
     """The same for one renaming, on the first so many shelves."""
     columns, summaries = np.empty(MOST_NODES, np.int64), np.empty(MOST_NODES, np.int64)
     nodes = H[At.NODES]
@@ -154,7 +160,9 @@ def is_covered_as(H, box, order, first, shelves):
     return False
 
 
-def any_covers(H, block, boxes, box, order, first):
+def any_covers(
+    H: Array[Word], block: Word, boxes: Word, box: Word, order: Word, first: Word
+) -> bool:
     """Whether one of some boxes of a block covers a renamed box."""
     boxes = with_messages(H, boxes, lacking(H, Vector.BLOCKS, block), order)
     while boxes != 0:
@@ -165,7 +173,7 @@ def any_covers(H, block, boxes, box, order, first):
     return False
 
 
-def with_messages(H, bits, lacks, order):
+def with_messages(H: Array[Word], bits: Word, lacks: Word, order: Word) -> Word:
     """Those of some boxes or blocks that lack none of the renamed messages in `Long.TIGHT`."""
     images = message_images(H, order)
     for i in range(Long.TIGHT, end_of(H, Long.TIGHT)):
@@ -173,21 +181,21 @@ def with_messages(H, bits, lacks, order):
     return bits
 
 
-def box_covers(H, kept, box, order):
+def box_covers(H: Array[Word], kept: Word, box: Word, order: Word) -> bool:
     """Whether a box covers a renamed one. A covered box covers none, so there is no circle."""
     if H[kept + Box.IS_COVERED]:
         return False
     return has_messages(H, kept, box + Box.MESSAGES, order) and has_sets(H, kept, box, order)
 
 
-def fresh_shadow(H, box):
+def fresh_shadow(H: Array[Word], box: Word) -> Word:
     """The shadow of a box, for all messages that are known by now."""
     if H[box + Box.KNOWN] != H[Long.MESSAGES + Item.COUNT]:
         shade(H, box)
     return shadow_of(H, box)
 
 
-def has_messages(H, kept, messages, order):
+def has_messages(H: Array[Word], kept: Word, messages: Word, order: Word) -> bool:
     """Whether some renamed messages lie in the shadow of a box."""
     shadow, images = fresh_shadow(H, kept), message_images(H, order)
     for j in range(H[At.WIDTH]):
@@ -199,7 +207,7 @@ def has_messages(H, kept, messages, order):
     return True
 
 
-def has_sets(H, kept, box, order):
+def has_sets(H: Array[Word], kept: Word, box: Word, order: Word) -> bool:
     """Whether a box has all local states of a renamed one."""
     for node in range(H[At.NODES]):
         image = set_image(H, H[box + Box.SETS + node], order)
@@ -208,7 +216,7 @@ def has_sets(H, kept, box, order):
     return True
 
 
-def rename_box(H, box, order):
+def rename_box(H: Array[Word], box: Word, order: Word) -> None:
     """Make `Short.TURNED` the renaming of a box, apart from its shared value."""
     copy_words(H, Short.TURNED, H, box, Box.SETS)
     H[Short.TURNED + Box.ORDER] = order

@@ -1,7 +1,11 @@
 """Memory, lists, sets of bits, and tables that keep each value once."""
 
-import numpy as np
+from __future__ import annotations
 
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.records import (
     MOST_ITEMS,
     Arena,
@@ -17,10 +21,10 @@ from model_check.explore.native.compiling.runtime import copy_words, mix
 
 _ADDRESS_BITS = 33
 MOST_HEAP = 1 << _ADDRESS_BITS
-_ODD = np.int64(0x5851F42D4C957F2D)
+_ODD = Word(0x5851F42D4C957F2D)
 
 
-def allocate(H, arena, count):
+def allocate(H: Array[Word], arena: Word, count: Word) -> Word:
     """The address of new zeros. Beyond its limit, an arena has room to end the present step."""
     at = H[arena + Arena.NEXT]
     H[arena + Arena.NEXT] = at + count
@@ -31,25 +35,25 @@ def allocate(H, arena, count):
     return at
 
 
-def clear(H, at, count):
+def clear(H: Array[Word], at: Word, count: Word) -> None:
     """Fill some words with zeros."""
     for i in range(at, at + count):
         H[i] = 0
 
 
-def new_list(H, arena, count):
+def new_list(H: Array[Word], arena: Word, count: Word) -> Word:
     """A list of zeros."""
     at = allocate(H, arena, count + 1) + 1
     H[at + Item.COUNT] = count
     return at
 
 
-def end_of(H, items):
+def end_of(H: Array[Word], items: Word) -> Word:
     """The address after the contents of a list or a record."""
     return items + H[items + Item.COUNT]
 
 
-def push(H, items, value):
+def push(H: Array[Word], items: Word, value: Word) -> None:
     """Append to a list of `Long`."""
     count = H[items + Item.COUNT]
     if count == MOST_ITEMS:
@@ -59,7 +63,7 @@ def push(H, items, value):
     H[items + Item.COUNT] = count + 1
 
 
-def extend(H, arena, vector, more):
+def extend(H: Array[Word], arena: Word, vector: Word, more: Word) -> Word:
     """Append zeros to a vector. Returns their address."""
     count = H[vector + Vector.COUNT]
     if count + more > H[vector + Vector.ROOM]:
@@ -71,14 +75,14 @@ def extend(H, arena, vector, more):
     return H[vector + Vector.START] + count
 
 
-def is_too_much(H, work):
+def is_too_much(H: Array[Word], work: Word) -> bool:
     """Give up before a loop that would take seconds, since nothing can interrupt it."""
     if work > 1 << 30:
         H[At.TROUBLE] = Trouble.TOO_LARGE
     return H[At.TROUBLE] != 0
 
 
-def sort_by_hash(H, items):
+def sort_by_hash(H: Array[Word], items: Word) -> None:
     """Put a short list of values into the order that is the same in every heap."""
     if is_too_much(H, H[items + Item.COUNT] * H[items + Item.COUNT]):
         return
@@ -90,28 +94,28 @@ def sort_by_hash(H, items):
         H[at] = item
 
 
-def new_stamp(H):
+def new_stamp(H: Array[Word]) -> Word:
     """A number that no mark has yet."""
     H[At.STAMP] += 1
     return H[At.STAMP]
 
 
-def add_bit(H, bits, number):
+def add_bit(H: Array[Word], bits: Word, number: Word) -> None:
     """Add to a set of bits."""
-    H[bits + (number >> 6)] |= np.int64(1) << (number & 63)
+    H[bits + (number >> 6)] |= Word(1) << (number & 63)
 
 
-def has_bit(H, bits, number):
+def has_bit(H: Array[Word], bits: Word, number: Word) -> Word:
     """Whether a set of bits has a number."""
     return H[bits + (number >> 6)] >> (number & 63) & 1
 
 
-def hashed(before, word):
+def hashed(before: Word, word: Word) -> Word:
     """The hash of a sequence with one more word. It is never 0."""
-    return np.int64(mix(before * _ODD + word)) | 1
+    return Word(mix(before * _ODD + word)) | 1
 
 
-def intern(H, table, at, count, fields):
+def intern(H: Array[Word], table: Word, at: Word, count: Word, fields: Word) -> Word:
     """The one record of a table with these contents. The fields of a new one are zeros."""
     if 2 * H[table + Table.COUNT] >= H[table + Table.MASK]:
         grow_table(H, table)
@@ -134,7 +138,7 @@ def intern(H, table, at, count, fields):
     return record
 
 
-def has_contents(H, record, at, count):
+def has_contents(H: Array[Word], record: Word, at: Word, count: Word) -> bool:
     """Whether a record consists of these words."""
     difference = H[record + Item.COUNT] ^ count
     for i in range(count):
@@ -142,12 +146,12 @@ def has_contents(H, record, at, count):
     return difference == 0
 
 
-def arena_of(table):
+def arena_of(table: Word) -> Word:
     """Where the records of a table lie."""
     return Arena.LASTING if table < Table.PASSING else Arena.PASSING
 
 
-def grow_table(H, table):
+def grow_table(H: Array[Word], table: Word) -> None:
     """Double the slots of a table."""
     old, old_mask = H[table + Table.SLOTS], H[table + Table.MASK]
     mask = max(255, 2 * old_mask + 1)
@@ -161,12 +165,12 @@ def grow_table(H, table):
     H[table + Table.SLOTS], H[table + Table.MASK] = slots, mask
 
 
-def memo(H, table, count):
+def memo(H: Array[Word], table: Word, count: Word) -> Word:
     """The address of the answer to the question in `Short.KEY`. It holds 0 at first."""
     return intern(H, table, Short.KEY, count, Cell.FIELDS) + Cell.VALUE
 
 
-def memo_of(H, table, first, second, third):
+def memo_of(H: Array[Word], table: Word, first: Word, second: Word, third: Word) -> Word:
     """The same for a question of three words."""
     H[Short.KEY], H[Short.KEY + 1], H[Short.KEY + 2] = first, second, third
     return memo(H, table, 3)

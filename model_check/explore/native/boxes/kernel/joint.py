@@ -4,6 +4,12 @@ Such a step is tried for each combination of the other nodes' views. In the box 
 nodes keep only the local states whose views allowed the step. Nothing is approximated.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.closure import (
     add_exit,
     add_transition,
@@ -66,7 +72,7 @@ from model_check.explore.native.compiling.runtime import copy_words, count_bits,
 _WORK_OF_A_STEP = 100
 
 
-def list_joint_steps(H, box):
+def list_joint_steps(H: Array[Word], box: Word) -> Word:
     """Fill `Long.JOINT` with records of a label and the sets after it. Returns their flags."""
     flags, joints = 0, H[At.JOINTS]
     H[Long.JOINT + Item.COUNT] = 0
@@ -84,7 +90,7 @@ def list_joint_steps(H, box):
     return flags
 
 
-def candidates_of(H, joint, members):
+def candidates_of(H: Array[Word], joint: Word, members: Word) -> Word:
     """The local states of a set that pass the action's guards on their own node."""
     if not H[joint + Joint.IS_RELAXED]:
         return members
@@ -104,7 +110,7 @@ def candidates_of(H, joint, members):
     return H[known] - 1
 
 
-def ways_of(H, joint, box, node, candidates):
+def ways_of(H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word) -> Word:
     """A list with the flags of a node's joint steps, and then their records of `Way`."""
     nodes, view = H[At.NODES], H[joint + Joint.VIEW]
     for i in range(nodes - 1):
@@ -127,19 +133,21 @@ def ways_of(H, joint, box, node, candidates):
     return H[known]
 
 
-def other_than(node, number):
+def other_than(node: Word, number: Word) -> Word:
     """The other nodes, by numbers from 0."""
     return number if number < node else number + 1
 
 
-def joint_memo(H, table, joint, candidates, others):
+def joint_memo(H: Array[Word], table: Word, joint: Word, candidates: Word, others: Word) -> Word:
     """Where to remember the steps of some candidates, given a value for each other node."""
     H[Short.KEY], H[Short.KEY + 1], H[Short.KEY + 2] = joint, H[At.SHARED], candidates
     copy_words(H, Short.KEY + 3, H, others, H[At.NODES] - 1)
     return memo(H, table, 2 + H[At.NODES])
 
 
-def try_views(H, joint, box, node, candidates, number):
+def try_views(
+    H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word, number: Word
+) -> None:
     """Add to `Long.WAYS` the steps for one combination of the views in `Short.CHOSEN`."""
     picked, masks = Short.CHOSEN + MOST_NODES, Short.CHOSEN + 2 * MOST_NODES
     for i in range(H[At.NODES] - 1):
@@ -166,7 +174,7 @@ def try_views(H, joint, box, node, candidates, number):
             push(H, Long.WAYS, H[masks + i])
 
 
-def take_joint_steps(H, joint, node, candidates):
+def take_joint_steps(H: Array[Word], joint: Word, node: Word, candidates: Word) -> Word:
     """The steps of some local states, with the other nodes as in `Short.ROW`."""
     stamp, flags = begin_exits(H), 0
     for i in range(candidates, end_of(H, candidates)):
@@ -182,7 +190,7 @@ def take_joint_steps(H, joint, node, candidates):
     return 0 if H[At.TROUBLE] else end_exits(H, 0, flags)
 
 
-def merge_ways(H, field):
+def merge_ways(H: Array[Word], field: Word) -> None:
     """Join the ways that differ only in the views of one node."""
     size, stamp = Way.MASKS + H[At.NODES] - 1, new_stamp(H)
     way = end = Long.WAYS + 1
@@ -199,7 +207,7 @@ def merge_ways(H, field):
     H[Long.WAYS + Item.COUNT] = end - Long.WAYS
 
 
-def add_ways(H, joint, box, node, ways):
+def add_ways(H: Array[Word], joint: Word, box: Word, node: Word, ways: Word) -> Word:
     """Add the boxes after some ways to `Long.JOINT`. Returns the flags of their steps."""
     flags, nodes, way = H[ways], H[At.NODES], ways + 1
     sets = Short.PART + Box.SETS
@@ -221,7 +229,7 @@ def add_ways(H, joint, box, node, ways):
     return flags
 
 
-def narrowed(H, members, view, mask):
+def narrowed(H: Array[Word], members: Word, view: Word, mask: Word) -> Word:
     """The local states of a set whose views are in a mask."""
     views = views_of(H, members, view)
     if count_bits(mask) == H[views + Item.COUNT]:

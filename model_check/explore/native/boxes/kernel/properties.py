@@ -5,8 +5,13 @@ nodes. The other nodes keep their samples. So the whole property is evaluated, a
 of the box. Only the absence of a flag is remembered, since a sample may be the cause of a flag.
 """
 
-import numpy as np
+from __future__ import annotations
 
+from model_check.explore.kernel_types import (
+    Array,
+    Hash,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import add_bit, end_of, memo
 from model_check.explore.native.boxes.kernel.records import (
     DOUBT,
@@ -39,7 +44,7 @@ from model_check.explore.native.compiling.runtime import (
 )
 
 
-def flags_of(H, box):
+def flags_of(H: Array[Word], box: Word) -> Word:
     """The flags of a saturated box, apart from those of its joint steps."""
     flags, tests = 0, H[At.TESTS]
     for i in range(tests, end_of(H, tests)):
@@ -52,7 +57,7 @@ def flags_of(H, box):
     return flags
 
 
-def flags_of_steps(H, box, mover, transitions):
+def flags_of_steps(H: Array[Word], box: Word, mover: Word, transitions: Word) -> Word:
     """The flags of the wide tests, for some steps of one node."""
     flags, tests = 0, H[At.TESTS]
     if transitions != 0:
@@ -62,7 +67,7 @@ def flags_of_steps(H, box, mover, transitions):
     return flags
 
 
-def run_test(H, test, box, mover, transitions):
+def run_test(H: Array[Word], test: Word, box: Word, mover: Word, transitions: Word) -> Word:
     """The flags of one test, for each choice of nodes. `mover` is -1 for a test of states."""
     wanted, flags, nodes = H[test + Test.FLAGS] & H[At.OPEN], 0, H[At.NODES]
     if wanted == 0:
@@ -87,7 +92,7 @@ def run_test(H, test, box, mover, transitions):
     return flags
 
 
-def absent_flags(H, box, test, values, count):
+def absent_flags(H: Array[Word], box: Word, test: Word, values: Word, count: Word) -> Word:
     """Where to remember the flags that some views, or sets of views, do not cause."""
     reads_shared = H[test + Test.READS_SHARED]
     H[Short.KEY], H[Short.KEY + 1] = test, H[At.SHARED] if reads_shared else 0
@@ -99,13 +104,13 @@ def absent_flags(H, box, test, values, count):
     return memo(H, Table.TESTED_NOW if reads_shared else Table.TESTED, 2 + count)
 
 
-def note_absent(H, absent, wanted, found):
+def note_absent(H: Array[Word], absent: Word, wanted: Word, found: Word) -> None:
     """Remember the result of a test. After a doubt, nothing is certain."""
     if found & DOUBT == 0:
         H[absent] |= wanted & ~found
 
 
-def combinations(H, sets, count):
+def combinations(H: Array[Word], sets: Word, count: Word) -> Word:
     """The number of ways to pick a member from each of some sets; 0 if they are too many."""
     total = 1
     for i in range(sets, sets + count):
@@ -116,7 +121,7 @@ def combinations(H, sets, count):
     return total
 
 
-def try_combinations(H, test, box, count, wanted):
+def try_combinations(H: Array[Word], test: Word, box: Word, count: Word, wanted: Word) -> Word:
     """The flags of all combinations of the sets in `Short.CHOSEN`."""
     flags, picked = 0, Short.CHOSEN + MOST_NODES
     for number in range(combinations(H, Short.CHOSEN, count)):
@@ -133,7 +138,7 @@ def try_combinations(H, test, box, count, wanted):
     return flags
 
 
-def place_messages(H, box):
+def place_messages(H: Array[Word], box: Word) -> Word:
     """Make `Long.WHOLE` the row `Short.ROW` with a box's messages. Returns its tail's length."""
     copy_words(H, Long.WHOLE, H, Short.ROW, H[At.FIXED])
     tail = 0
@@ -145,11 +150,11 @@ def place_messages(H, box):
             if word < 0:
                 add_bit(H, Long.WHOLE, ~word)
             else:
-                tail, _ = tail_insert(H, Long.WHOLE + H[At.FIXED], tail, word, np.uint64(0))
+                tail, _ = tail_insert(H, Long.WHOLE + H[At.FIXED], tail, word, Hash(0))
     return tail
 
 
-def evaluate(H, test, box, picked, wanted):
+def evaluate(H: Array[Word], test: Word, box: Word, picked: Word, wanted: Word) -> Word:
     """The flags of one combination. The views of the first violation go to `Short.CULPRIT`."""
     place_samples(H, box)
     for i in range(H[test + Test.NODES]):

@@ -1,7 +1,11 @@
 """The *shadow* of a box: the messages that it has, and those that are dead in all its states."""
 
-import numpy as np
+from __future__ import annotations
 
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -33,7 +37,7 @@ from model_check.explore.native.boxes.kernel.values import (
 from model_check.explore.native.compiling.runtime import copy_words
 
 
-def fates_in(H, value):
+def fates_in(H: Array[Word], value: Word) -> Word:
     """The record of fates that belongs to a view, or to a set of views."""
     if H[value + Item.FATES] == 0:
         fates = allocate(H, Arena.LASTING, Fates.LIVE + 2 * H[At.CAPACITY])
@@ -41,7 +45,7 @@ def fates_in(H, value):
     return H[value + Item.FATES]
 
 
-def add_waiting(H, fates, answer, word, bits):
+def add_waiting(H: Array[Word], fates: Word, answer: Word, word: Word, bits: Word) -> None:
     """Note that some messages of one word matter until an answer is sent."""
     H[fates + Fates.LIVE + H[At.CAPACITY] + word] |= bits
     start = H[fates + Fates.ANSWERS + Vector.START]
@@ -53,7 +57,7 @@ def add_waiting(H, fates, answer, word, bits):
     H[at], H[at + 1], H[at + 2] = answer, word, bits
 
 
-def fates_of_view(H, view):
+def fates_of_view(H: Array[Word], view: Word) -> Word:
     """Look all known messages up in the tables of dead messages."""
     fates = fates_in(H, view)
     while H[fates + Fates.KNOWN] < H[Long.MESSAGES + Item.COUNT]:
@@ -66,11 +70,11 @@ def fates_of_view(H, view):
             add_bit(H, fates + Fates.LIVE, message)
         for i in range(answers):
             answer = message_of(H, H[Short.ANSWERS + i])
-            add_waiting(H, fates, answer, message >> 6, np.int64(1) << (message & 63))
+            add_waiting(H, fates, answer, message >> 6, Word(1) << (message & 63))
     return fates
 
 
-def fates_of(H, members):
+def fates_of(H: Array[Word], members: Word) -> Word:
     """The messages that matter to any local state of a set."""
     fates = H[members + Item.FATES]
     if fates == 0 or H[fates + Fates.KNOWN] < H[Long.MESSAGES + Item.COUNT]:
@@ -78,7 +82,7 @@ def fates_of(H, members):
     return fates
 
 
-def fates_of_views(H, views):
+def fates_of_views(H: Array[Word], views: Word) -> Word:
     """The messages that matter to any view of a set."""
     fates = fates_in(H, views)
     while H[fates + Fates.KNOWN] < H[Long.MESSAGES + Item.COUNT]:
@@ -96,12 +100,12 @@ def fates_of_views(H, views):
     return fates
 
 
-def shadow_of(H, box):
+def shadow_of(H: Array[Word], box: Word) -> Word:
     """The address of a box's shadow."""
     return box + Box.MESSAGES + H[At.CAPACITY]
 
 
-def shade(H, box):
+def shade(H: Array[Word], box: Word) -> None:
     """Find the shadow of a box, and drop its dead messages."""
     H[box + Box.KNOWN] = 0
     while H[box + Box.KNOWN] != H[Long.MESSAGES + Item.COUNT]:  # an answer may be a new message
@@ -120,7 +124,7 @@ def shade(H, box):
         H[shadow + j] = H[box + Box.MESSAGES + j] | ~H[Short.LIVE + j]
 
 
-def revive(H, box):
+def revive(H: Array[Word], box: Word) -> bool:
     """Count messages as live if their answer is live and unsent. Returns whether any are new."""
     new = 0
     for node in range(H[At.NODES]):

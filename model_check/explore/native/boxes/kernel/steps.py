@@ -4,6 +4,12 @@ The first numbers of messages are *permits*. Permit 0 enables the steps that nee
 further one enables a joint action without its guards on other nodes.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -41,20 +47,20 @@ from model_check.explore.native.boxes.kernel.values import (
 from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
-def turn_to(H, shared):
+def turn_to(H: Array[Word], shared: Word) -> None:
     """Make a shared value the present one."""
     if H[At.SHARED] != shared:
         H[At.SHARED], H[At.TURN] = shared, new_stamp(H)
 
 
-def renew(H, local):
+def renew(H: Array[Word], local: Word) -> None:
     """Forget what a local state knows of an earlier turn."""
     if H[local + Local.TURN] != H[At.TURN]:
         H[local + Local.TURN] = H[At.TURN]
         H[local + Local.SHARED_STEPS] = H[local + Local.COLUMN] = 0
 
 
-def steps_of(H, local, is_shared, received):
+def steps_of(H: Array[Word], local: Word, is_shared: Word, received: Word) -> Word:
     """The vector of a local state's steps, with or without shared variables.
 
     It has at least those that the received messages enable. The messages tried so far follow it.
@@ -72,7 +78,7 @@ def steps_of(H, local, is_shared, received):
     return steps
 
 
-def new_steps(H, is_shared):
+def new_steps(H: Array[Word], is_shared: Word) -> Word:
     """An empty vector of steps."""
     steps = allocate(H, Arena.PASSING if is_shared else Arena.LASTING, Vector.SIZE + H[At.CAPACITY])
     if is_shared and not H[At.HAS_SHARED_RECEIPTS]:
@@ -82,7 +88,7 @@ def new_steps(H, is_shared):
     return steps
 
 
-def try_message(H, local, is_shared, steps, message):
+def try_message(H: Array[Word], local: Word, is_shared: Word, steps: Word, message: Word) -> None:
     """Add the steps that a message enables.
 
     The rest of the row is that of a first state. Neither the steps nor their tests depend on it.
@@ -104,12 +110,12 @@ def try_message(H, local, is_shared, steps, message):
         add_step(H, arena, steps, message, target_of(H, k, node), label, H[Long.FLAGS + k])
 
 
-def target_of(H, k, node):
+def target_of(H: Array[Word], k: Word, node: Word) -> Word:
     """The local state after step k of the last answer."""
     return local_of(H, Long.SUCCESSORS + H[Long.OFFSETS + k], node)
 
 
-def label_of(H, k, node, is_shared, received):
+def label_of(H: Array[Word], k: Word, node: Word, is_shared: Word, received: Word) -> Word:
     """The label of step k of the last answer."""
     row = Long.SUCCESSORS + H[Long.OFFSETS + k]
     shared = shared_of(H, row) if is_shared else 0
@@ -123,7 +129,9 @@ def label_of(H, k, node, is_shared, received):
     return end_label(H)
 
 
-def add_step(H, arena, steps, message, target, label, flags):
+def add_step(
+    H: Array[Word], arena: Word, steps: Word, message: Word, target: Word, label: Word, flags: Word
+) -> None:
     """Note a step. Without a target, it has only flags, such as that it would leave the scope."""
     start, found = H[steps + Vector.START], 0
     for step in range(start, start + H[steps + Vector.COUNT], Step.SIZE):

@@ -4,6 +4,13 @@ It first follows the exits that keep the shared value, to their end. Only the bo
 uncovered then send rows to other shared values.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Int32,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.catalog import mail_of, read_row, write_row
 from model_check.explore.native.boxes.kernel.closure import saturate
 from model_check.explore.native.boxes.kernel.cover import box_at, is_covered, keep, rename_box
@@ -35,7 +42,7 @@ _MOST_QUESTIONS = 100_000
 """After so many, Python gets a turn to look at the clock."""
 
 
-def begin(H, number, earlier, wanted):
+def begin(H: Array[Word], number: Word, earlier: Word, wanted: Word) -> None:
     """Begin a task. The first `earlier` rows are boxes that earlier tasks have kept."""
     H[Arena.PASSING + Arena.NEXT] = H[Arena.PASSING + Arena.START]
     clear(H, Table.PASSING, Table.END - Table.PASSING)
@@ -45,7 +52,7 @@ def begin(H, number, earlier, wanted):
     H[At.CURSOR] = H[At.OFFERS] = H[At.STATES] = H[At.FOUND] = H[At.SHARED] = H[Short.CULPRIT] = 0
 
 
-def work(H, rows, most):
+def work(H: Array[Word], rows: Array[Int32], most: Word) -> bool:
     """Go on with the task for at most so many boxes. Returns whether it has ended."""
     given, earlier = rows.size // (Box.SETS + H[At.NODES]), H[At.EARLIER]
     enough = H[At.QUESTIONS] + _MOST_QUESTIONS
@@ -70,7 +77,7 @@ def work(H, rows, most):
     return False
 
 
-def enter(H, rows, number):
+def enter(H: Array[Word], rows: Array[Int32], number: Word) -> None:
     """Take a given row."""
     read_row(H, rows, number)
     turn_to(H, H[Short.OFFER + Box.SHARED])
@@ -80,7 +87,7 @@ def enter(H, rows, number):
         offer(H)
 
 
-def offer(H):
+def offer(H: Array[Word]) -> None:
     """Saturate, check and keep the box `Short.OFFER`, unless it is covered."""
     if H[Vector.BOXES + Vector.COUNT] >= H[At.MOST_BOXES]:
         return
@@ -98,7 +105,7 @@ def offer(H):
     H[At.STATES] += states
 
 
-def note(H, number, flags):
+def note(H: Array[Word], number: Word, flags: Word) -> None:
     """Count the flags of a new box, and remember the first box with each."""
     H[At.FOUND] |= flags
     H[At.OPEN] &= ~flags
@@ -110,7 +117,7 @@ def note(H, number, flags):
         H[Short.COUNTS + flag] += 1
 
 
-def expand(H, number, outwards):
+def expand(H: Array[Word], number: Word, outwards: Word) -> None:
     """Follow those exits of a new box that change the shared value, or those that keep it."""
     box = box_at(H, H[At.EARLIER] + number)
     if H[box + Box.IS_COVERED] or is_covered(H, box, H[box + Box.COMPARED]):
@@ -132,7 +139,7 @@ def expand(H, number, outwards):
         at += 1 + H[At.NODES]
 
 
-def list_exits(H, box):
+def list_exits(H: Array[Word], box: Word) -> Word:
     """Fill `Long.NEXT` with a label and all sets for each exit. Returns the joint steps' flags."""
     H[Long.NEXT + Item.COUNT] = 0
     for mover in range(H[At.NODES]):
@@ -148,7 +155,7 @@ def list_exits(H, box):
     return flags
 
 
-def take_exit(H, box, at):
+def take_exit(H: Array[Word], box: Word, at: Word) -> None:
     """Make `Short.OFFER` the box after an exit."""
     after, label = Short.OFFER, H[at]
     copy_words(H, after, H, box, H[At.BOX_SIZE])
@@ -162,7 +169,7 @@ def take_exit(H, box, at):
         add_bit(H, after + Box.MESSAGES, H[i])
 
 
-def send(H, box):
+def send(H: Array[Word], box: Word) -> None:
     """Write a box for the task of its least shared value, unless an equal one was written."""
     shared, nodes = H[box + Box.SHARED], H[At.NODES]
     shade(H, box)

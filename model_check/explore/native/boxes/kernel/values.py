@@ -4,6 +4,12 @@ Outside a heap, a message is its *word*: that of a row's tail, or the complement
 Within a heap it has a number. An *order* is the number of a renaming; 0 changes nothing.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -35,7 +41,7 @@ from model_check.explore.native.boxes.kernel.records import (
 from model_check.explore.native.compiling.runtime import call_at, copy_words, lowest_bit
 
 
-def ask(H, question, first, second, third):
+def ask(H: Array[Word], question: Word, first: Word, second: Word, third: Word) -> Word:
     """Ask the program of the spec (`answers.py`)."""
     H[At.QUESTIONS] += 1
     return call_at(H[At.PROGRAM], H, question, first, second, third)
@@ -44,7 +50,9 @@ def ask(H, question, first, second, third):
 # --- Parts of rows
 
 
-def masked_value(H, table, row, mask, last, fields):
+def masked_value(
+    H: Array[Word], table: Word, row: Word, mask: Word, last: Word, fields: Word
+) -> Word:
     """The record of some bits of a row, and of one more word."""
     fixed = H[At.FIXED]
     for j in range(fixed):
@@ -57,33 +65,33 @@ def masked_value(H, table, row, mask, last, fields):
     return value
 
 
-def local_of(H, row, node):
+def local_of(H: Array[Word], row: Word, node: Word) -> Word:
     """The local state of a node in a row."""
     return masked_value(H, Table.LOCALS, row, H[H[At.NODE_MASKS] + node], node, Local.FIELDS)
 
 
-def shared_of(H, row):
+def shared_of(H: Array[Word], row: Word) -> Word:
     """The shared value of a row."""
     return masked_value(H, Table.SHARED, row, H[At.SHARED_MASK], 0, Shared.FIELDS)
 
 
-def node_of(H, local):
+def node_of(H: Array[Word], local: Word) -> Word:
     """Whose local state this is."""
     return H[local + H[At.FIXED]]
 
 
-def place(H, row, value, mask):
+def place(H: Array[Word], row: Word, value: Word, mask: Word) -> None:
     """Replace some bits of a row."""
     for j in range(H[At.FIXED]):
         H[row + j] = H[row + j] & ~H[mask + j] | H[value + j]
 
 
-def place_local(H, row, local):
+def place_local(H: Array[Word], row: Word, local: Word) -> None:
     """Put a local state into a row."""
     place(H, row, local, H[H[At.NODE_MASKS] + node_of(H, local)])
 
 
-def place_message(H, row, word):
+def place_message(H: Array[Word], row: Word, word: Word) -> Word:
     """Put a message into a row that has none. Returns the length of the tail."""
     if word < 0:
         add_bit(H, row, ~word)
@@ -92,7 +100,7 @@ def place_message(H, row, word):
     return 1
 
 
-def place_samples(H, box):
+def place_samples(H: Array[Word], box: Word) -> None:
     """Make `Short.ROW` a state of a box, without messages."""
     copy_words(H, Short.ROW, H, H[box + Box.SHARED], H[At.FIXED])
     for node in range(H[At.NODES]):
@@ -102,7 +110,7 @@ def place_samples(H, box):
 # --- Messages and labels
 
 
-def list_words(H, row, size):
+def list_words(H: Array[Word], row: Word, size: Word) -> None:
     """Fill `Long.WORDS` with the messages of a row."""
     H[Long.WORDS + Item.COUNT] = 0
     for j in range(H[At.FIXED]):
@@ -114,13 +122,13 @@ def list_words(H, row, size):
         push(H, Long.WORDS, H[row + j])
 
 
-def single_row(H, word):
+def single_row(H: Array[Word], word: Word) -> Word:
     """Make `Short.SINGLE` a row of zeros with one message. Returns the length of the tail."""
     clear(H, Short.SINGLE, H[At.FIXED])
     return place_message(H, Short.SINGLE, word)
 
 
-def word_image(H, word, order):
+def word_image(H: Array[Word], word: Word, order: Word) -> Word:
     """A renamed message."""
     ask(H, Question.RENAME, Short.SINGLE, single_row(H, word), order)
     for j in range(H[At.FIXED]):
@@ -130,7 +138,7 @@ def word_image(H, word, order):
     return H[Short.RENAMED + H[At.FIXED]]
 
 
-def message_of(H, word):
+def message_of(H: Array[Word], word: Word) -> Word:
     """The number of a message. All its renamings get their numbers with it."""
     number = memo_of(H, Table.MESSAGES, word, 0, 0)
     if H[number] != 0:
@@ -146,7 +154,7 @@ def message_of(H, word):
     return H[number]
 
 
-def add_message(H, word):
+def add_message(H: Array[Word], word: Word) -> None:
     """Give a message the next number, unless it has one."""
     number, count = memo_of(H, Table.MESSAGES, word, 0, 0), H[Long.MESSAGES + Item.COUNT]
     if H[number] != 0:
@@ -158,24 +166,24 @@ def add_message(H, word):
     push(H, Long.MESSAGES, word)
 
 
-def first_message(H):
+def first_message(H: Array[Word]) -> Word:
     """The numbers below this one are permits (`steps.py`)."""
     return H[H[At.JOINTS] + Item.COUNT] + 1
 
 
-def note_if_loose(H, message):
+def note_if_loose(H: Array[Word], message: Word) -> None:
     """Add a message to `Short.LOOSE` if its kind is loose."""
     kind = ask(H, Question.KIND, Short.SINGLE, single_row(H, H[Long.MESSAGES + message]), 0)
     if H[At.LOOSE_KINDS] >> kind & 1:
         add_bit(H, Short.LOOSE, message)
 
 
-def message_images(H, order):
+def message_images(H: Array[Word], order: Word) -> Word:
     """The array of all renamed messages."""
     return H[At.MESSAGE_IMAGES] + 64 * H[At.CAPACITY] * order
 
 
-def rename_messages(H, target, messages, order):
+def rename_messages(H: Array[Word], target: Word, messages: Word, order: Word) -> None:
     """Write the renaming of a set of messages."""
     if order == 0:
         copy_words(H, target, H, messages, H[At.CAPACITY])
@@ -189,12 +197,12 @@ def rename_messages(H, target, messages, order):
             bits &= bits - 1
 
 
-def begin_label(H, shared):
+def begin_label(H: Array[Word], shared: Word) -> None:
     """Begin a label in `Long.LABEL`. Its messages are pushed there, in the order of a row."""
     H[Long.LABEL], H[Long.LABEL + Item.COUNT] = shared, 1
 
 
-def end_label(H):
+def end_label(H: Array[Word]) -> Word:
     """That label; 0 if it is empty."""
     shared, count = H[Long.LABEL], H[Long.LABEL + Item.COUNT]
     if shared == 0 and count == 1:
@@ -202,7 +210,7 @@ def end_label(H):
     return kept_label(H)
 
 
-def kept_label(H):
+def kept_label(H: Array[Word]) -> Word:
     """That label as a record, even if it is empty."""
     label = intern(H, Table.LABELS, Long.LABEL, H[Long.LABEL + Item.COUNT], Label.FIELDS)
     if H[label + Item.HASH] == 0:
@@ -216,7 +224,7 @@ def kept_label(H):
 # --- Sets
 
 
-def mark_all(H, items):
+def mark_all(H: Array[Word], items: Word) -> Word:
     """Give some values a new mark, and return it."""
     stamp = new_stamp(H)
     for i in range(items, end_of(H, items)):
@@ -224,7 +232,7 @@ def mark_all(H, items):
     return stamp
 
 
-def are_marked(H, items, stamp):
+def are_marked(H: Array[Word], items: Word, stamp: Word) -> bool:
     """Whether all of some values have a mark."""
     for i in range(items, end_of(H, items)):
         if H[H[i] + Item.MARK] != stamp:
@@ -232,7 +240,7 @@ def are_marked(H, items, stamp):
     return True
 
 
-def set_of(H, items):
+def set_of(H: Array[Word], items: Word) -> Word:
     """The set of a list's values, whose first one is the sample; 0 if the list is empty."""
     stamp, count, total = new_stamp(H), 0, 0
     for i in range(items, end_of(H, items)):
@@ -255,7 +263,7 @@ def set_of(H, items):
     return found
 
 
-def plain_set_of(H, items):
+def plain_set_of(H: Array[Word], items: Word) -> Word:
     """The same, with the least value as the sample."""
     for i in range(items + 1, end_of(H, items)):
         if H[H[i] + Item.HASH] < H[H[items] + Item.HASH]:
@@ -263,7 +271,7 @@ def plain_set_of(H, items):
     return set_of(H, items)
 
 
-def is_subset(H, some, others):
+def is_subset(H: Array[Word], some: Word, others: Word) -> bool:
     """Whether a set lies within another one."""
     if some == others:
         return True
@@ -279,19 +287,19 @@ def is_subset(H, some, others):
 # --- Renamings and views
 
 
-def slot_in(H, field, choices, number):
+def slot_in(H: Array[Word], field: Word, choices: Word, number: Word) -> Word:
     """A place in the array that a field points to. The array has a word for each of the choices."""
     if H[field] == 0:
         H[field] = allocate(H, Arena.LASTING, H[choices + Item.COUNT])
     return H[field] + number
 
 
-def node_image(H, node, order):
+def node_image(H: Array[Word], node: Word, order: Word) -> Word:
     """A renamed node."""
     return H[H[H[At.ORDERS] + order] + node]
 
 
-def local_image(H, local, order):
+def local_image(H: Array[Word], local: Word, order: Word) -> Word:
     """A renamed local state."""
     if order == 0:
         return local
@@ -299,7 +307,7 @@ def local_image(H, local, order):
     return (images and H[images + order]) or new_image(H, local, order)
 
 
-def new_image(H, local, order):
+def new_image(H: Array[Word], local: Word, order: Word) -> Word:
     """The rare case stands apart, so that `local_image` is short enough to be inlined."""
     image = slot_in(H, local + Item.IMAGES, H[At.ORDERS], order)
     ask(H, Question.RENAME, local, 0, order)
@@ -307,7 +315,7 @@ def new_image(H, local, order):
     return H[image]
 
 
-def set_image(H, members, order):
+def set_image(H: Array[Word], members: Word, order: Word) -> Word:
     """A renamed set of local states."""
     if order == 0:
         return members
@@ -320,7 +328,7 @@ def set_image(H, members, order):
     return H[image]
 
 
-def shared_image(H, shared, order):
+def shared_image(H: Array[Word], shared: Word, order: Word) -> Word:
     """A renamed shared value."""
     if order == 0:
         return shared
@@ -328,7 +336,7 @@ def shared_image(H, shared, order):
     return shared_of(H, Short.RENAMED)
 
 
-def orders_of(H, shared):
+def orders_of(H: Array[Word], shared: Word) -> Word:
     """The list of the orders that turn a shared value into its least renaming."""
     if H[shared + Shared.ORDERS] == 0:
         least = shared
@@ -345,7 +353,7 @@ def orders_of(H, shared):
     return H[shared + Shared.ORDERS]
 
 
-def view_of(H, local, view):
+def view_of(H: Array[Word], local: Word, view: Word) -> Word:
     """A local state with zeros for all variables outside a view."""
     found = slot_in(H, local + Item.VIEWS, H[At.VIEW_MASKS], view)
     if H[found] == 0:
@@ -354,7 +362,7 @@ def view_of(H, local, view):
     return H[found]
 
 
-def views_of(H, members, view):
+def views_of(H: Array[Word], members: Word, view: Word) -> Word:
     """The set of the views of some local states."""
     found = slot_in(H, members + Item.VIEWS, H[At.VIEW_MASKS], view)
     if H[found] == 0:
@@ -365,7 +373,7 @@ def views_of(H, members, view):
     return H[found]
 
 
-def with_view(H, members, view, wanted):
+def with_view(H: Array[Word], members: Word, view: Word, wanted: Word) -> Word:
     """A local state of a set that has a given view."""
     i = members
     while view_of(H, H[i], view) != wanted and i + 1 < end_of(H, members):

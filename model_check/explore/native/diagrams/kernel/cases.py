@@ -4,6 +4,12 @@ Ordinary generated code needs plain values. So it runs once for each *case*: `de
 the first time, and no in a later run, and a trail keeps the states that fit all answers so far.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.diagrams.kernel.forks import (
     fork,
     is_flat,
@@ -39,7 +45,7 @@ from model_check.explore.native.diagrams.kernel.records import (
 )
 
 
-def with_bit(H, view, word, shift):
+def with_bit(H: Array[Word], view: Word, word: Word, shift: Word) -> Word:
     """The states in which a view has a bit."""
     if H[view + H[At.WORDS] + word] >> shift & 1 == 0:
         return EMPTY
@@ -58,12 +64,12 @@ def with_bit(H, view, word, shift):
     return remember(H, key, fork(H, level, 0, children))
 
 
-def first_case(trail, states):
+def first_case(trail: Array[Word], states: Word) -> None:
     """Prepare to divide some states into cases."""
     trail[Trail.FIRST], trail[Trail.KNOWN] = states, 0
 
 
-def next_case(H, trail):
+def next_case(H: Array[Word], trail: Array[Word]) -> bool:
     """Begin the next case. Returns whether there is one."""
     spend(H, 32)
     known = Trail.CHOICES
@@ -81,7 +87,7 @@ def next_case(H, trail):
     return trail[Trail.FIRST] != EMPTY and H[At.TROUBLE] == 0
 
 
-def decide(H, trail, condition):
+def decide(H: Array[Word], trail: Array[Word], condition: Word) -> Word:
     """Whether a condition is true in the present case."""
     if condition <= FULL:
         return condition
@@ -101,13 +107,15 @@ def decide(H, trail, condition):
     return trail[at + Trail.TRUTH]
 
 
-def narrow(H, trail, guard):
+def narrow(H: Array[Word], trail: Array[Word], guard: Word) -> bool:
     """Drop the states of the present case that fail a guard. Returns whether any are left."""
     trail[Trail.STATES] = meet(H, trail[Trail.STATES], guard)
     return trail[Trail.STATES] != EMPTY
 
 
-def read_field(H, trail, view, word, shift, width):
+def read_field(
+    H: Array[Word], trail: Array[Word], view: Word, word: Word, shift: Word, width: Word
+) -> Word:
     """A bit field of a view, in the present case."""
     code = 0
     for bit in range(width):
@@ -115,7 +123,7 @@ def read_field(H, trail, view, word, shift, width):
     return code
 
 
-def tallied(H, tally, value, states):
+def tallied(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
     """A tally in which some more states have a value."""
     if states == EMPTY or H[At.TROUBLE] != 0:
         return tally
@@ -131,7 +139,7 @@ def tallied(H, tally, value, states):
     return entry
 
 
-def summed(H, tally, value, states):
+def summed(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
     """A tally of sums, after some states have added a value."""
     found = 0
     while tally != 0:
@@ -142,7 +150,7 @@ def summed(H, tally, value, states):
     return found
 
 
-def ask(H, topic, guard, effect):
+def ask(H: Array[Word], topic: Word, guard: Word, effect: Word) -> None:
     """Add a question."""
     if H[At.QUESTIONS] == MOST_QUESTIONS:
         H[At.TROUBLE] = Trouble.TOO_LARGE
@@ -153,7 +161,7 @@ def ask(H, topic, guard, effect):
         H[At.QUESTIONS] += 1
 
 
-def add_step(H, topic, guard):
+def add_step(H: Array[Word], topic: Word, guard: Word) -> None:
     """Note that some states have a step to the view in `Area.DRAFT`."""
     if H[At.TROUBLE] != 0:
         return
@@ -165,7 +173,7 @@ def add_step(H, topic, guard):
     ask(H, topic, guard, effect)
 
 
-def touches(H, effect, bits):
+def touches(H: Array[Word], effect: Word, bits: Array[Word]) -> bool:
     """Whether an effect may change some bits, which are given as a row."""
     words, changed = H[At.WORDS], 0
     for i in range(words):
@@ -175,7 +183,7 @@ def touches(H, effect, bits):
     return changed != 0
 
 
-def without_steps(H):
+def without_steps(H: Array[Word]) -> Word:
     """The new states in which no step is enabled."""
     # Guards that read one node have a small union. It mostly leaves few states for the others.
     moving, effect = EMPTY, H[At.EFFECTS]
@@ -194,7 +202,7 @@ def without_steps(H):
     return found
 
 
-def outside_topic(H, states, topic):
+def outside_topic(H: Array[Word], states: Word, topic: Word) -> Word:
     """Those of some states that no question with a topic asks for."""
     for i in range(H[At.QUESTIONS] if states != EMPTY else 0):
         at = Area.QUESTIONS + Question.SIZE * i

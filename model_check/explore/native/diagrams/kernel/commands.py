@@ -1,5 +1,11 @@
 """The phases of a task, behind one function, so that the kernel is compiled once."""
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import copy_words
 from model_check.explore.native.diagrams.kernel.counting import answer, measure
 from model_check.explore.native.diagrams.kernel.forks import join, lies_in, meet, minus
@@ -25,7 +31,7 @@ from model_check.explore.native.diagrams.kernel.steps import (
 )
 
 
-def obey(H, command, first, second):
+def obey(H: Array[Word], command: Word, first: Word, second: Word) -> Word:
     """Carry out a command."""
     found = 0
     if command == Command.OPEN:
@@ -48,7 +54,7 @@ def obey(H, command, first, second):
     return found
 
 
-def open_task(H, end):
+def open_task(H: Array[Word], end: Word) -> None:
     """Begin with the parcels that Python has put between `Area.END` and `end`."""
     cleared(H, At.NEXT, Area.VIEW - At.NEXT)
     H[At.PARCELS], H[At.NEXT], H[At.TOP] = end, end, Area.STACK
@@ -63,7 +69,7 @@ def open_task(H, end):
     new_epoch(H)
 
 
-def arrive(H, has_earlier, leaps):
+def arrive(H: Array[Word], has_earlier: Word, leaps: Word) -> Word:
     """Find the new states. With `has_earlier`, the first parcel has those that are not new."""
     parcel, earlier, reached = Area.END, EMPTY, EMPTY
     while parcel < H[At.PARCELS]:
@@ -80,7 +86,7 @@ def arrive(H, has_earlier, leaps):
     return H[At.NEW]
 
 
-def depart(H, leaps):
+def depart(H: Array[Word], leaps: Word) -> Word:
     """Pack the successors of the new states. Returns the first of the linked parcels."""
     effect, first = H[At.EFFECTS], 0
     if not leaps:

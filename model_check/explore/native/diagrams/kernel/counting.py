@@ -3,6 +3,12 @@
 If a count may not fit into a word, Python asks for its remainders by several moduli of 31 bits.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.diagrams.kernel.forks import (
     aligned,
     child_at,
@@ -40,12 +46,12 @@ from model_check.explore.native.diagrams.kernel.records import (
 _FAR = 1 << 40
 
 
-def reduced(H, number):
+def reduced(H: Array[Word], number: Word) -> Word:
     """A number, or its remainder."""
     return number % H[At.MODULUS] if H[At.MODULUS] else number
 
 
-def sizes_of(H, partition):
+def sizes_of(H: Array[Word], partition: Word) -> Word:
     """The number of local states in each class."""
     if H[partition + Partition.SIZES] == 0:
         width = H[partition + Partition.CLASSES]
@@ -55,7 +61,7 @@ def sizes_of(H, partition):
     return H[partition + Partition.SIZES]
 
 
-def append_forks(H, x, mark):
+def append_forks(H: Array[Word], x: Word, mark: Word) -> Word:
     """Append the forks of a diagram that lack a mark to the heap, each after its children."""
     H[x + Fork.ABOVE] = mark
     for i in range(width_of(H, x)):
@@ -66,19 +72,19 @@ def append_forks(H, x, mark):
     return H[At.NEXT]
 
 
-def forks_of(H, x):
+def forks_of(H: Array[Word], x: Word) -> tuple[Word, Word]:
     """The beginning and the end of a list of a diagram's forks, each after its children."""
     first = H[At.NEXT]
     end = append_forks(H, x, -new_stamp(H)) if x > FULL else first
     return first, end if H[At.TROUBLE] == 0 else first
 
 
-def below(H, x):
+def below(H: Array[Word], x: Word) -> Word:
     """What the present pass has noted for a diagram."""
     return x if x <= FULL else H[x + Fork.BELOW]
 
 
-def count_below(H, first, end):
+def count_below(H: Array[Word], first: Word, end: Word) -> None:
     """Note the number of states in each fork of a list."""
     for at in range(first, end):
         if H[At.TROUBLE] != 0:
@@ -90,7 +96,7 @@ def count_below(H, first, end):
         H[x + Fork.BELOW], H[x + Fork.ABOVE] = reduced(H, total), at == end - 1
 
 
-def count_shares(H, first, end, shares):
+def count_shares(H: Array[Word], first: Word, end: Word, shares: Word) -> None:
     """Count the states that have each local state. This answers all flat guards at once."""
     for at in range(end - 1, first - 1, -1):
         if H[At.TROUBLE] != 0:
@@ -107,7 +113,7 @@ def count_shares(H, first, end, shares):
             H[shares + level * MOST_LOCALS + i] += H[each + H[partition + i]]
 
 
-def count_common(H, x, guard):
+def count_common(H: Array[Word], x: Word, guard: Word) -> Word:
     """The number of a counted fork's states that lie in another fork."""
     if H[At.TROUBLE] != 0:
         return 0
@@ -122,7 +128,7 @@ def count_common(H, x, guard):
     return remember(H, key_of(Memo.COMMON, x, guard), reduced(H, total))
 
 
-def count_within(H, guard, shares):
+def count_within(H: Array[Word], guard: Word, shares: Word) -> Word:
     """The number of new states that pass a guard."""
     if guard == FULL:
         return below(H, H[At.NEW])
@@ -134,7 +140,7 @@ def count_within(H, guard, shares):
     return reduced(H, total)
 
 
-def answer(H, modulus):
+def answer(H: Array[Word], modulus: Word) -> Word:
     """Answer all questions. Returns the number of new states."""
     H[At.MODULUS] = modulus
     if modulus:
@@ -152,7 +158,7 @@ def answer(H, modulus):
     return below(H, H[At.NEW])
 
 
-def measure(H, states):
+def measure(H: Array[Word], states: Word) -> None:
     """Note the least and the greatest sum of heights among some states."""
     first, end = forks_of(H, states)
     for at in range(first, end):

@@ -4,6 +4,12 @@ Many forks divide the local states in the same way. So what depends on the numbe
 is done once for each partition, and a fork costs only as much as it has children.
 """
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import copy_words
 from model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
@@ -30,34 +36,34 @@ from model_check.explore.native.diagrams.kernel.records import (
 )
 
 
-def local_at(H, level, number):
+def local_at(H: Array[Word], level: Word, number: Word) -> Word:
     """The record of a local state."""
     return H[Area.LOCALS + level * MOST_LOCALS + number]
 
 
-def row_at(H, level, number):
+def row_at(H: Array[Word], level: Word, number: Word) -> Word:
     """The row of a local state."""
     return local_at(H, level, number) + Local.ROW
 
 
-def width_of(H, x):
+def width_of(H: Array[Word], x: Word) -> Word:
     """The number of a fork's children."""
     return (H[x + Record.SHAPE] >> 2) - Fork.CHILDREN
 
 
-def child_at(H, x, number):
+def child_at(H: Array[Word], x: Word, number: Word) -> Word:
     """The child of a fork for a local state."""
     return H[x + Fork.CHILDREN + H[H[x + Fork.PARTITION] + number]]
 
 
-def partition_of(H, classes, count, width):
+def partition_of(H: Array[Word], classes: Word, count: Word, width: Word) -> Word:
     """The record for a result of `classify`."""
     partition = intern(H, Record.PARTITION, classes, count)
     H[partition + Partition.CLASSES] = width
     return partition
 
 
-def fork(H, level, partition, children):
+def fork(H: Array[Word], level: Word, partition: Word, children: Word) -> Word:
     """The diagram with a child for each class; without a partition, for each local state.
 
     The children lie on top of the stack, and are given back.
@@ -78,7 +84,7 @@ def fork(H, level, partition, children):
     return found
 
 
-def coarser(H, partition, merged):
+def coarser(H: Array[Word], partition: Word, merged: Word) -> Word:
     """A partition whose classes are put together as `merged` says."""
     key = key_of(Memo.COARSER, partition, merged)
     found = recall(H, key)
@@ -90,7 +96,7 @@ def coarser(H, partition, merged):
     return remember(H, key, partition_of(H, classes, count, H[merged + Partition.CLASSES]))
 
 
-def product(H, one, other):
+def product(H: Array[Word], one: Word, other: Word) -> Word:
     """The common refinement of two partitions, then a pair of their classes for each of its own."""
     key = key_of(Memo.PRODUCT, one, other)
     found = recall(H, key)
@@ -106,7 +112,7 @@ def product(H, one, other):
     return remember(H, key, found)
 
 
-def aligned(H, x, y):
+def aligned(H: Array[Word], x: Word, y: Word) -> tuple[Word, Word]:
     """The partition that two diagrams need at their first level, and its pairs if both fork."""
     if H[x + Fork.LEVEL] != H[y + Fork.LEVEL]:
         return H[(x if H[x + Fork.LEVEL] < H[y + Fork.LEVEL] else y) + Fork.PARTITION], 0
@@ -114,7 +120,7 @@ def aligned(H, x, y):
     return H[both], both + 1
 
 
-def children_of(H, x, y, pairs, i):
+def children_of(H: Array[Word], x: Word, y: Word, pairs: Word, i: Word) -> tuple[Word, Word]:
     """What is left of two diagrams in a class of `aligned`."""
     if pairs:
         pair = H[pairs + i]
@@ -124,7 +130,7 @@ def children_of(H, x, y, pairs, i):
     return x, H[y + Fork.CHILDREN + i]
 
 
-def evident(operation, x, y):
+def evident(operation: Word, x: Word, y: Word) -> Word:
     """The result of an operation if it needs no look into the diagrams, else `UNKNOWN`."""
     if operation == Memo.MINUS:
         return EMPTY if x == EMPTY or y == FULL or x == y else x if y == EMPTY else UNKNOWN
@@ -134,13 +140,13 @@ def evident(operation, x, y):
     return low if (low == EMPTY) == (operation == Memo.MEET) else high
 
 
-def pair_key(operation, x, y):
+def pair_key(operation: Word, x: Word, y: Word) -> Word:
     """The key of an operation. Only a difference depends on the order."""
     turns = operation != Memo.MINUS and x > y
     return key_of(operation, y if turns else x, x if turns else y)
 
 
-def combine(H, operation, x, y):
+def combine(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
     """The result of an operation that is neither evident nor remembered."""
     if H[At.TROUBLE] != 0:
         return EMPTY
@@ -156,7 +162,7 @@ def combine(H, operation, x, y):
     return remember(H, pair_key(operation, x, y), fork(H, level, partition, children))
 
 
-def apply(H, operation, x, y):
+def apply(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
     """The result of an operation."""
     found = evident(operation, x, y)
     if found == UNKNOWN:
@@ -164,22 +170,22 @@ def apply(H, operation, x, y):
     return combine(H, operation, x, y) if found == UNKNOWN else found
 
 
-def meet(H, x, y):
+def meet(H: Array[Word], x: Word, y: Word) -> Word:
     """The states in both diagrams."""
     return apply(H, Memo.MEET, x, y)
 
 
-def join(H, x, y):
+def join(H: Array[Word], x: Word, y: Word) -> Word:
     """The states in either diagram."""
     return apply(H, Memo.JOIN, x, y)
 
 
-def minus(H, x, y):
+def minus(H: Array[Word], x: Word, y: Word) -> Word:
     """The states in the first diagram only."""
     return apply(H, Memo.MINUS, x, y)
 
 
-def lies_in(H, x, y):
+def lies_in(H: Array[Word], x: Word, y: Word) -> bool:
     """Whether all states of the first diagram are in the second. It makes no fork."""
     rest = evident(Memo.MINUS, x, y)
     if rest == UNKNOWN:
@@ -196,7 +202,7 @@ def lies_in(H, x, y):
     return True
 
 
-def is_flat(H, x):
+def is_flat(H: Array[Word], x: Word) -> bool:
     """Whether a diagram depends on exactly one level."""
     if x <= FULL or width_of(H, x) > 2:
         return False

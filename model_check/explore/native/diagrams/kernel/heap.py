@@ -4,8 +4,12 @@ Nothing is freed before the task ends. After trouble, results are meaningless bu
 every loop ends soon.
 """
 
-import numpy as np
+from __future__ import annotations
 
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import copy_words
 from model_check.explore.native.diagrams.kernel.records import (
     ADDRESS_BITS,
@@ -17,11 +21,11 @@ from model_check.explore.native.diagrams.kernel.records import (
 )
 
 UNKNOWN = -1
-_ODD = np.int64(0x5851F42D4C957F2D)
+_ODD = Word(0x5851F42D4C957F2D)
 _FIRST_SLOTS = 1024
 
 
-def allocate(H, count):
+def allocate(H: Array[Word], count: Word) -> Word:
     """The address of new words. Beyond its limit, the heap has room to end the present step."""
     at = H[At.NEXT]
     H[At.NEXT] = at + count
@@ -30,40 +34,40 @@ def allocate(H, count):
     return at
 
 
-def has_room(H, count):
+def has_room(H: Array[Word], count: Word) -> bool:
     """Whether the task goes on, with room for a large array."""
     if H[At.NEXT] + count > H[At.LIMIT]:
         H[At.TROUBLE] = Trouble.NO_MEMORY
     return H[At.TROUBLE] == 0
 
 
-def cleared(H, at, count):
+def cleared(H: Array[Word], at: Word, count: Word) -> Word:
     """Fill some words with zeros. Returns their address."""
     for i in range(at, at + count):
         H[i] = 0
     return at
 
 
-def borrow(H, count):
+def borrow(H: Array[Word], count: Word) -> Word:
     """Words on the stack. To give them back, store their address in `At.TOP`."""
     H[At.TOP] += count
     return H[At.TOP] - count
 
 
-def spend(H, work):
+def spend(H: Array[Word], work: Word) -> None:
     """Count work. It is not timed, so the same task always gives up at the same point."""
     H[At.WORK] += work
     if H[At.WORK] > H[At.MOST_WORK]:
         H[At.TROUBLE] = Trouble.TOO_SLOW
 
 
-def new_stamp(H):
+def new_stamp(H: Array[Word]) -> Word:
     """A number that no mark of this task has yet."""
     H[At.STAMP] += 1
     return H[At.STAMP]
 
 
-def grow(H, table):
+def grow(H: Array[Word], table: Word) -> None:
     """Give a table its first slots, or four times as many."""
     old, count = H[table + Table.SLOTS], H[table + Table.MASK] + 1
     slots = 4 * count if old else _FIRST_SLOTS
@@ -78,7 +82,7 @@ def grow(H, table):
             H[slot], H[slot + 1] = key, H[old + 2 * i + 1]
 
 
-def slot_of(H, table, key):
+def slot_of(H: Array[Word], table: Word, key: Word) -> Word:
     """The slot with a key, or the empty one where it belongs."""
     first, mask = H[table + Table.SLOTS], H[table + Table.MASK]
     place = (key ^ key >> 31) * _ODD >> 34 & mask
@@ -87,7 +91,7 @@ def slot_of(H, table, key):
     return first + 2 * place
 
 
-def put(H, table, key, value):
+def put(H: Array[Word], table: Word, key: Word, value: Word) -> Word:
     """Enter a key. Returns the value."""
     if 2 * H[table + Table.COUNT] > H[table + Table.MASK]:
         grow(H, table)
@@ -98,29 +102,29 @@ def put(H, table, key, value):
     return value
 
 
-def key_of(operation, x, y):
+def key_of(operation: Word, x: Word, y: Word) -> Word:
     """The key of an operation on two addresses."""
     return (operation << ADDRESS_BITS | x) << ADDRESS_BITS | y
 
 
-def recall(H, key):
+def recall(H: Array[Word], key: Word) -> Word:
     """A remembered result, or `UNKNOWN`."""
     slot = slot_of(H, Table.MEMOS, key)
     return H[slot + 1] if H[slot] != 0 else UNKNOWN
 
 
-def remember(H, key, result):
+def remember(H: Array[Word], key: Word, result: Word) -> Word:
     """Keep a result, and return it."""
     return put(H, Table.MEMOS, key, result)
 
 
-def forget(H):
+def forget(H: Array[Word]) -> None:
     """Drop all remembered results."""
     cleared(H, Table.MEMOS, 3)
     grow(H, Table.MEMOS)
 
 
-def intern(H, kind, at, count):
+def intern(H: Array[Word], kind: Word, at: Word, count: Word) -> Word:
     """The one record with these contents. The head of a new one has zeros."""
     key = shape = 4 * count + kind
     for i in range(at, at + count):
@@ -139,7 +143,7 @@ def intern(H, kind, at, count):
     return put(H, Table.RECORDS, key, record)
 
 
-def are_equal(H, one, other, count):
+def are_equal(H: Array[Word], one: Word, other: Word, count: Word) -> bool:
     """Whether two arrays have the same words."""
     difference = 0
     for i in range(count):
@@ -147,7 +151,7 @@ def are_equal(H, one, other, count):
     return difference == 0
 
 
-def classify(H, keys, count, distinct):
+def classify(H: Array[Word], keys: Word, count: Word, distinct: Word) -> Word:
     """Replace keys by numbers, in the order in which they first occur. Returns how many differ.
 
     The key of each number goes to `distinct`.

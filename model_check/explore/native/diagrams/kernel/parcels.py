@@ -1,5 +1,11 @@
 """Copies diagrams out of one task and into another, which numbers its local states differently."""
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import copy_words, count_bits
 from model_check.explore.native.diagrams.kernel.counting import below, forks_of
 from model_check.explore.native.diagrams.kernel.forks import fork, join, local_at, width_of
@@ -28,7 +34,7 @@ from model_check.explore.native.diagrams.kernel.records import (
 from model_check.explore.native.diagrams.kernel.steps import changed_levels, number_of, write_after
 
 
-def pack(H, states, effect):
+def pack(H: Array[Word], states: Word, effect: Word) -> Word:
     """A parcel with some states after an effect, or 0 if there are none."""
     first, end = forks_of(H, states)
     size = Parcel.SHARED + H[At.WORDS]
@@ -50,7 +56,7 @@ def pack(H, states, effect):
     return parcel
 
 
-def place_forks(H, first, end, size):
+def place_forks(H: Array[Word], first: Word, end: Word, size: Word) -> Word:
     """Note in each fork where it and its partition go. Returns the size of the parcel."""
     stamp = MOST_LEVELS * new_stamp(H)
     for at in range(first, end):
@@ -65,13 +71,13 @@ def place_forks(H, first, end, size):
     return size
 
 
-def heights_in(H, parcel, level):
+def heights_in(H: Array[Word], parcel: Word, level: Word) -> tuple[Word, Word]:
     """The address of a level's heights, and their number. The rows follow them."""
     at = parcel + H[parcel + Parcel.LOCALS + level]
     return at + 1, H[at]
 
 
-def write_fork(H, parcel, x):
+def write_fork(H: Array[Word], parcel: Word, x: Word) -> None:
     """Copy a fork. The first with its partition copies that too, and marks what occurs."""
     copy, partition = parcel + H[x + Fork.BELOW], parcel + H[x + Fork.ABOVE]
     H[copy + Fork.LEVEL], H[copy + Fork.PARTITION] = H[x + Fork.LEVEL], H[x + Fork.ABOVE]
@@ -84,7 +90,7 @@ def write_fork(H, parcel, x):
             H[marks + i] |= H[partition + i]
 
 
-def write_locals(H, parcel, effect):
+def write_locals(H: Array[Word], parcel: Word, effect: Word) -> None:
     """Write the marked local states after an effect. A changed state is higher by 1 in all."""
     changed = changed_levels(H, effect)
     is_shared = changed >> H[At.LEVELS] != 0
@@ -101,7 +107,7 @@ def write_locals(H, parcel, effect):
             H[heights + i] = H[local + Local.HEIGHT] + (level == 0 if is_shared else has_moved)
 
 
-def admit(H, parcel):
+def admit(H: Array[Word], parcel: Word) -> None:
     """Number the local states of a parcel. The numbers replace their heights."""
     for level in range(H[At.LEVELS]):
         heights, count = heights_in(H, parcel, level)
@@ -111,7 +117,7 @@ def admit(H, parcel):
                 H[heights + i] = number_of(H, level, row, H[heights + i])
 
 
-def unpack(H, parcel, offset):
+def unpack(H: Array[Word], parcel: Word, offset: Word) -> Word:
     """The diagram for a fork of an admitted parcel. Its negative replaces the fork's level."""
     x = parcel + offset
     level, partition = H[x + Fork.LEVEL], parcel + H[x + Fork.PARTITION]

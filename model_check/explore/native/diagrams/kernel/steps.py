@@ -1,5 +1,11 @@
 """Finds the local states of a task, and takes silent steps in all states of a diagram."""
 
+from __future__ import annotations
+
+from model_check.explore.kernel_types import (
+    Array,
+    Word,
+)
 from model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit, part_of
 from model_check.explore.native.diagrams.kernel.cases import touches
 from model_check.explore.native.diagrams.kernel.forks import (
@@ -41,7 +47,7 @@ from model_check.explore.native.diagrams.kernel.records import (
 )
 
 
-def number_of(H, level, row, height):
+def number_of(H: Array[Word], level: Word, row: Word, height: Word) -> Word:
     """The number of a local state, which may be new."""
     words, size = H[At.WORDS], max(1, H[Area.SIZES + level])
     if size == MOST_LOCALS:
@@ -63,7 +69,7 @@ def number_of(H, level, row, height):
     return H[local + Local.NUMBER]
 
 
-def new_epoch(H):
+def new_epoch(H: Array[Word]) -> None:
     """Let the view cover all local states, and drop what was evaluated for fewer."""
     words = H[At.WORDS]
     copy_words(H, Area.VIEW + words, H, Area.VIEW, words)
@@ -76,7 +82,7 @@ def new_epoch(H):
     H[At.EFFECTS] = H[At.QUESTIONS] = 0
 
 
-def changed_levels(H, effect):
+def changed_levels(H: Array[Word], effect: Word) -> Word:
     """A bit for each level that an effect may change, and above them one for the shared value."""
     found = 0
     for level in range(H[At.LEVELS] + 1):
@@ -85,7 +91,7 @@ def changed_levels(H, effect):
     return found
 
 
-def is_silent(H, effect):
+def is_silent(H: Array[Word], effect: Word) -> bool:
     """Whether the steps with an effect change one node, and depend on no other."""
     changed, guard = changed_levels(H, effect), H[effect + Effect.GUARD]
     if count_bits(changed) != 1 or changed >> H[At.LEVELS] != 0:
@@ -93,7 +99,7 @@ def is_silent(H, effect):
     return guard == FULL or (is_flat(H, guard) and 1 << H[guard + Fork.LEVEL] == changed)
 
 
-def write_after(H, effect, level, row, target):
+def write_after(H: Array[Word], effect: Word, level: Word, row: Word, target: Word) -> bool:
     """Write a level's row after an effect. Returns whether it has changed."""
     words, difference = H[At.WORDS], 0
     for i in range(words):
@@ -103,7 +109,7 @@ def write_after(H, effect, level, row, target):
     return difference != 0
 
 
-def discover(H, leaps):
+def discover(H: Array[Word], leaps: Word) -> bool:
     """List the silent steps. Returns whether they lead to new local states, and a new epoch."""
     sizes = borrow(H, H[At.LEVELS])
     for level in range(H[At.LEVELS]):
@@ -122,7 +128,7 @@ def discover(H, leaps):
     return has_grown
 
 
-def add_moves(H, effect, level, size):
+def add_moves(H: Array[Word], effect: Word, level: Word, size: Word) -> None:
     """List the silent steps with one effect."""
     guard, moves = H[effect + Effect.GUARD], H[Area.MOVES + level]
     after = borrow(H, H[At.WORDS])
@@ -136,7 +142,7 @@ def add_moves(H, effect, level, size):
     H[At.TOP] = after
 
 
-def advance(H, how, x):
+def advance(H: Array[Word], how: Word, x: Word) -> Word:
     """The states after one silent step (`Memo.STEP`), or after any number (`Memo.CLOSURE`)."""
     if x <= FULL or H[At.TROUBLE] != 0:
         return x if how == Memo.CLOSURE else EMPTY
@@ -158,7 +164,7 @@ def advance(H, how, x):
     return remember(H, key_of(how, x, 0), fork(H, level, 0, children))
 
 
-def move_once(H, x, children):
+def move_once(H: Array[Word], x: Word, children: Word) -> None:
     """Add each child of a fork to the children of the local states one move further."""
     level = H[x + Fork.LEVEL]
     for i in range(H[Area.SIZES + level]):
@@ -169,7 +175,7 @@ def move_once(H, x, children):
             move = H[move + Move.NEXT]
 
 
-def spread(H, level, children):
+def spread(H: Array[Word], level: Word, children: Word) -> None:
     """Pass the child of each local state on along all moves, until none grows."""
     size = H[Area.SIZES + level]
     passed = cleared(H, borrow(H, size), size)
@@ -190,7 +196,7 @@ def spread(H, level, children):
     H[At.TOP] = passed
 
 
-def leads_to(H, effect, level, row, goal):
+def leads_to(H: Array[Word], effect: Word, level: Word, row: Word, goal: Word) -> bool:
     """Whether an effect turns a level's row into that level's part of a whole row."""
     after, difference = H[At.TOP], 0
     write_after(H, effect, level, row, after)
@@ -199,7 +205,7 @@ def leads_to(H, effect, level, row, goal):
     return difference == 0
 
 
-def origins(H, goal):
+def origins(H: Array[Word], goal: Word) -> Word:
     """Some of the new states that have a step to a row. `EMPTY` only if none has."""
     effect, found = H[At.EFFECTS], EMPTY
     while effect != 0 and found == EMPTY:
