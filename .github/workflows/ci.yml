@@ -10,3 +10,15 @@ jobs:
         with:
           python-version: "3.11"
       - run: sudo --preserve-env=PATH .ci/run
+  # The newest Python has other stubs, and gets newer packages.
+  types:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.x"
+          check-latest: true
+      - run: pip install -e '.[test]'
+      - run: mypy --strict

@@ -143,7 +143,8 @@ def _spare_name(package: Path) -> str:
 
 def _execute(name: str, path: Path, importer: _Importer) -> ModuleType:
     loader = _Loader(name, str(path), importer)
-    found = importlib.util.spec_from_file_location(name, path, loader=loader)
+    # The stubs still ask for `load_module`, which Python 3.15 has removed.
+    found = importlib.util.spec_from_file_location(name, path, loader=loader)  # type: ignore[arg-type, unused-ignore]
     assert found is not None
     sys.modules[name] = importlib.util.module_from_spec(found)
     loader.exec_module(sys.modules[name])

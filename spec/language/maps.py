@@ -27,6 +27,8 @@ class Maps(Arithmetic):
                 f"write {map_form(expected)}",
             )
         comprehension = node.args[0]
+        if not comprehension.value:  # Python 3.15 has {**x for x in y}
+            self.source.error(node, "a spec cannot use `**`", f"write {map_form(expected)}")
         wanted = expected.value if isinstance(expected, MapType) else None
         with self.env.inner():
             binders = self.binders(comprehension.generators)
