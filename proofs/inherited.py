@@ -15,7 +15,9 @@ from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.trace import Trace, spec_reference
 from model_check.prove.inheritance import Inheritance
 from model_check.prove.ledger import read_ledger, users_of
-from model_check.prove.proof import Proof, check_provable, prove
+from model_check.prove.proof import prove
+from model_check.prove.provable import check_provable
+from model_check.prove.result import Proof
 from model_check.prove.sort_order import default_order
 from model_check.prove.switched_off import provable_part
 from model_check.study.dominoes import Dominoes, dominoes

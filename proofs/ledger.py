@@ -20,7 +20,7 @@ from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, re
 from model_check.prove.minimal import Minimizer
 from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover, Support
 from model_check.prove.wrong_steps import (
     Question,

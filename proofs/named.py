@@ -9,7 +9,9 @@ from functools import partial
 from typing import Any
 
 from model_check.behaviour.trace import spec_reference
-from model_check.prove.proof import Proof, Selection, prove
+from model_check.prove.proof import prove
+from model_check.prove.result import Proof
+from model_check.prove.selection import Selection
 from model_check.study.fewer_lemmas import without_lemmas
 from model_check.study.names import Meaning
 from proofs.inherited import Load, prove_with_inherited, with_all_lemmas

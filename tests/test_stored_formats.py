@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from ionian.cli.common import read_trace
 from ionian.cli.main import run
+from ionian.cli.protocols import read_trace
 from model_check.prove import ledger
 from proofs.voting import VotingProof
 

@@ -15,8 +15,9 @@ from conformance.against.tapes.recording import Recording
 from conformance.against.tapes.tape import Extent
 from conformance.against.twins import Difference, Obstacle, OldCode, Twins
 from conformance.explaining.shorten import shorten
-from conformance.making.cluster import Play, ScriptedCluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.outcome import Failure, Outcome
+from conformance.making.play import Play
 from conformance.making.runs import Runs
 from impl.host import Host
 from impl.host.events import Event, Observer

@@ -14,9 +14,9 @@ from conformance.against.outputs import Contrast, Outputs, contrast, fields_of, 
 from conformance.against.renames import Renames
 from conformance.judging.describe import describe_event
 from conformance.judging.violation import RefinementViolation
-from conformance.making.cluster import Play
 from conformance.making.lax import Advance, relaxed
 from conformance.making.limits import numbers_of_limits, set_limit
+from conformance.making.play import Play
 from conformance.making.quorums import Weighted
 from impl.host import events
 from impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick

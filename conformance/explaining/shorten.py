@@ -24,9 +24,10 @@ from conformance.explaining.repeat import WRITES, Repetition, Step, renamed
 from conformance.judging.progress import Stuck
 from conformance.judging.search import brief_searches
 from conformance.making.chaos import Chaos
-from conformance.making.cluster import Move, Play, ScriptedCluster, hurried
+from conformance.making.cluster import ScriptedCluster, hurried
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Failure
+from conformance.making.play import Move, Play
 from conformance.making.quorums import Weighted
 from conformance.making.runs import Runs
 

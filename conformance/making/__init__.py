@@ -26,5 +26,5 @@ Seeds 0 and 1 also run the scenarios of each protocol. They are correct, scripte
 the case in which some particular mistake shows. Some also demand what the spec does not, such as
 the limits of the Config (`duties.py`).
 
-The result of runs is a record of `outcome.py`.
+`play.py` repeats a run. The result of runs is a record of `outcome.py`.
 """

@@ -10,9 +10,10 @@ from random import Random
 from typing import Any, TypeAlias
 
 from conformance.judging.checker import RefinementChecker
-from conformance.making.cluster import Move, ScriptedCluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.echoes import echo
 from conformance.making.limits import limits_of
+from conformance.making.play import Move
 from conformance.making.swarm import varied
 from impl.host import events
 from impl.host.host import Host

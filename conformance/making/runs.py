@@ -16,9 +16,10 @@ from conformance.judging.checker import RefinementChecker
 from conformance.judging.progress import bare_majority, draw_strain
 from conformance.judging.violation import BrokenDuty
 from conformance.making.chaos import Chaos, Recorder, Situation
-from conformance.making.cluster import Play, ScriptedCluster
+from conformance.making.cluster import ScriptedCluster
 from conformance.making.limits import limits_restored
 from conformance.making.outcome import Failure, Outcome
+from conformance.making.play import Play
 from conformance.making.quorums import draw_quorums
 from conformance.making.schedules import Guide, Player, Route
 from conformance.making.situations import settle

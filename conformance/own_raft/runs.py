@@ -9,8 +9,9 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
-from conformance.making.cluster import Play, hurried
+from conformance.making.cluster import hurried
 from conformance.making.outcome import Outcome
+from conformance.making.play import Play
 from conformance.making.runs import Runs
 from conformance.own_raft.applied import APPLIED
 from conformance.own_raft.cluster import OwnRaftCluster

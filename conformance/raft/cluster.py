@@ -10,6 +10,7 @@ from unittest.mock import patch
 
 from conformance.making import cluster
 from conformance.making.lax import LaxRaftCaller
+from conformance.making.play import Move
 from conformance.raft import asides, offers
 from conformance.raft.checker import Checker
 from conformance.raft.clocks import Clocks
@@ -157,7 +158,7 @@ class RaftCluster(cluster.ScriptedCluster):
         first = random.randint(1, last + 1)
         self.offer(n, follower, first, random.randint(first - 1, last))
 
-    def _offer(self, move: cluster.Move, made: Callable[[], messages.Message | None]) -> None:
+    def _offer(self, move: Move, made: Callable[[], messages.Message | None]) -> None:
         _, n, follower, *_ = move
         # The spec sees a leader as of its last Ready, and the message is made from the disk.
         if self.role(n) != "leader" or n in self.writing or self.hosts[n].has_work():

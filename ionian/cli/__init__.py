@@ -22,6 +22,8 @@ Also in this folder:
 - `explore.py`, `export.py`, `listing.py`: `explore` and `play`, `export`, `list`.
 - `files.py`, `long_search.py`, `watch.py`: options for output files, for long searches, and
   `--watch`.
+- `command_kinds.py`, `protocols.py`: read SPEC and its scope, and build the protocol.
+- `output.py`: the report and the files of a search.
 - `clashes.py`: keeps the options of a scope apart from those of a command.
 - `internal_error.py`: reports a bug of Ionian, with status 4.
 - `reference.py`: writes docs/cli.md from the commands.

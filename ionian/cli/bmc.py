@@ -6,16 +6,11 @@ from dataclasses import replace
 
 import click
 
-from ionian.cli.common import (
-    Output,
-    SpecCommand,
-    output_options,
-    property_option,
-    start_of,
-    start_options,
-)
+from ionian.cli.command_kinds import SpecCommand
+from ionian.cli.common import property_option, start_of, start_options
+from ionian.cli.output import Output, output_options
 from ionian.report.bounded import print_bmc
-from ionian.report.check import console
+from ionian.report.printing import console
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import words_of_start
 from model_check.bounded.bmc import bmc as run_bmc

@@ -9,28 +9,15 @@ from pathlib import Path
 import click
 from rich.text import Text
 
-from ionian.cli.common import (
-    after_counterexample,
-    boxes_option,
-    cover_of,
-    engine_option,
-    full_option,
-    rebuild,
-    stats_option,
-    workers_option,
-)
+from ionian.cli.common import boxes_option, cover_of, engine_option, workers_option
 from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
-from ionian.report.check import (
-    console,
-    kept,
-    live_progress,
-    print_end,
-    print_next,
-    print_origin,
-    print_result,
-    put,
-)
+from ionian.cli.output import after_counterexample, full_option, stats_option
+from ionian.cli.protocols import rebuild
+from ionian.report.check import kept, print_result
+from ionian.report.counterexample import print_end
+from ionian.report.printing import console, print_next, print_origin, put
+from ionian.report.search_progress import live_progress
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS

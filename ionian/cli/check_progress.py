@@ -7,10 +7,11 @@ from typing import Any
 
 import click
 
-from ionian.cli.common import full_option, property_option
+from ionian.cli.common import property_option
 from ionian.cli.files import json_option, write_json
+from ionian.cli.output import full_option
 from ionian.cli.watch import WatchableCommand
-from ionian.report.check import console
+from ionian.report.printing import console
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.trace import spec_reference
 from model_check.behaviour.verdict import EXIT_STATUS

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import click
 
-from ionian.report.check import console
 from ionian.report.falls import print_falls
+from ionian.report.printing import console
 from model_check.behaviour.trace import Trace
 
 dominoes_option = click.option(

@@ -6,8 +6,8 @@ from typing import BinaryIO
 
 import click
 
-from ionian.cli.common import SpecCommand
-from ionian.report.check import console
+from ionian.cli.command_kinds import SpecCommand
+from ionian.report.printing import console
 from model_check.behaviour.extras import install_command
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol

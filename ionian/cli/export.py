@@ -6,7 +6,7 @@ from pathlib import Path
 
 import click
 
-from ionian.cli.common import SpecCommand, UsualCommand
+from ionian.cli.command_kinds import SpecCommand, UsualCommand
 from model_check import tla
 from model_check.behaviour.evaluation import abstraction
 from model_check.behaviour.files import check_writable, write_file

@@ -7,11 +7,13 @@ from typing import Any
 
 import click
 
-from ionian.cli.common import SpecCommand, byte_size, stats_option
+from ionian.cli.command_kinds import SpecCommand
+from ionian.cli.common import byte_size
 from ionian.cli.files import html_option, json_option, write_counterexample, write_json
+from ionian.cli.output import stats_option
 from ionian.report.bounded import print_induction
-from ionian.report.check import console
 from ionian.report.page import write_page
+from ionian.report.printing import console
 from model_check.behaviour.files import write_file
 from model_check.behaviour.interrupts import report
 from model_check.behaviour.itf import Json

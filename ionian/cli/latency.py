@@ -19,8 +19,8 @@ from impl.latency.study import Settings, check, run_study, to_json
 from impl.latency.topology import find_topology, microseconds, shipped
 from ionian.cli.files import output_option, write_json
 from ionian.former.options import disk_option
-from ionian.report.check import console
 from ionian.report.latency import print_answer, print_heading, print_study
+from ionian.report.printing import console
 from model_check.behaviour.inputs.file import read_text
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS

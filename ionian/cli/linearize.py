@@ -9,7 +9,6 @@ from rich.console import Console
 
 from ionian.cli import USAGE_ERROR
 from ionian.cli.files import output_option, write_json
-from ionian.report.check import console, put
 from ionian.report.histories import (
     is_about_first_value,
     print_coverage,
@@ -17,6 +16,7 @@ from ionian.report.histories import (
     print_result,
     print_verdict,
 )
+from ionian.report.printing import console, put
 from model_check.behaviour.input_lines import InputError
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS, worst_status

@@ -6,7 +6,7 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import console, put
+from ionian.report.printing import console, put
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.specs import GROUPS, find_protocol
 from model_check.behaviour.trace import scope_option, spec_reference, switch_option

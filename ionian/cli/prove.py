@@ -12,18 +12,20 @@ from typing import Any
 
 import click
 
-from ionian.cli.common import byte_size, stats_option
+from ionian.cli.common import byte_size
 from ionian.cli.dominoes import show_dominoes
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.cli.output import stats_option
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.cli.why import Explainer
 from ionian.former.options import resume_option, smt_option
-from ionian.report.check import console
+from ionian.report.printing import console
 from ionian.report.proof import print_proof
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.proof import Proof, Selection
 from model_check.prove.prover import Discharge, Limits
+from model_check.prove.result import Proof
+from model_check.prove.selection import Selection
 from proofs import find_proof
 from proofs.named import prove_named
 

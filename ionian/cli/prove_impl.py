@@ -10,8 +10,8 @@ import click
 
 from conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
 from ionian.cli.files import json_option, write_json
-from ionian.report.check import console
 from ionian.report.code_proof import CodeProofResult, bars, count_of, print_code_proof
+from ionian.report.printing import console
 from model_check.behaviour.progress import live
 from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.symbolic.proving.obligations import SIZES, Settings

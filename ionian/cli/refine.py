@@ -11,10 +11,14 @@ from typing import Any
 import click
 
 from conformance.campaign import IMPLEMENTATIONS
-from ionian.cli.common import Output, SpecCommand, output_options, search_options, settings_of
+from ionian.cli.command_kinds import SpecCommand
+from ionian.cli.common import search_options, settings_of
 from ionian.cli.long_search import going_on, long_search_options, save_of
+from ionian.cli.output import Output, output_options
 from ionian.cli.refine_impl import refine_impl
-from ionian.report.check import console, live_progress, print_refinement
+from ionian.report.check import print_refinement
+from ionian.report.printing import console
+from ionian.report.search_progress import live_progress
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.refine import refine as run_refine
 from spec.language import Protocol

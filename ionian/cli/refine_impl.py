@@ -29,14 +29,14 @@ from conformance.judging.sampling import HELD
 from conformance.judging.violation import BrokenDuty, RefinementViolation
 from conformance.making.runs import ROUTED, SCRIPTED, STRAINED
 from conformance.own_raft.harness.skeleton import write_skeleton
-from ionian.cli.common import stats_option
 from ionian.cli.files import result_options, write_json
+from ionian.cli.output import stats_option
 from ionian.cli.watch import watch as watch_file
 from ionian.cli.watch import watch_folder
 from ionian.report.caveats import uncovered
-from ionian.report.check import console, put, verdict_line
 from ionian.report.conformance import print_failure, recording_of
 from ionian.report.page import write_recording
+from ionian.report.printing import console, put, verdict_line
 from ionian.report.recording import Recording
 from model_check.behaviour.caveats import NOT_COVERED, Caveat
 from model_check.behaviour.files import write_file

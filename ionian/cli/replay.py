@@ -8,10 +8,12 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from ionian.cli.common import full_option, read_trace
 from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, write_counterexample
-from ionian.report.check import console, print_explanation, print_images, print_origin, print_trace
+from ionian.cli.output import full_option
+from ionian.cli.protocols import read_trace
+from ionian.report.counterexample import print_explanation, print_images, print_trace
+from ionian.report.printing import console, print_origin
 from model_check.behaviour.trace import Trace, first_wrong_step
 from model_check.behaviour.verdict import violation
 from model_check.behaviour.wording import counted

@@ -35,7 +35,7 @@ from impl.simulation.simulation import Simulation
 from impl.simulation.workload import Workload
 from ionian.cli.files import output_option, write_json
 from ionian.cli.run_real import run_real
-from ionian.report.check import console
+from ionian.report.printing import console
 from ionian.report.simulated_runs import PATIENCE, Run, print_runs
 from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live

@@ -22,9 +22,9 @@ from impl.runtime.testing.virtual import run as virtual_run
 from impl.simulation.history import to_text
 from ionian.cli.files import write_json
 from ionian.report.caveats import uncovered
-from ionian.report.check import console, put, verdict_line
 from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
+from ionian.report.printing import console, put, verdict_line
 from ionian.report.traces import print_trace_result
 from model_check import histories
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import click
 
-from ionian.cli.common import Output, SpecCommand, engine_option, output_options, property_option
-from ionian.report.check import console, live_progress, print_simulation
+from ionian.cli.command_kinds import SpecCommand
+from ionian.cli.common import engine_option, property_option
+from ionian.cli.output import Output, output_options
+from ionian.report.check import print_simulation
+from ionian.report.printing import console
+from ionian.report.search_progress import live_progress
 from model_check.explore.simulate import simulate as run_simulation
 from spec.language import Protocol
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from ionian.report.check import console
+from ionian.report.printing import console
 from model_check.behaviour.progress import live_line
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.verdict import EXIT_STATUS

@@ -7,10 +7,10 @@ from pathlib import Path
 import click
 
 from ionian.cli import USAGE_ERROR
-from ionian.cli.common import UsualCommand
+from ionian.cli.command_kinds import UsualCommand
 from ionian.cli.files import output_option, write_json
-from ionian.report.check import console
 from ionian.report.page import write_recording
+from ionian.report.printing import console
 from ionian.report.recording import SHOWN_STEPS
 from ionian.report.traces import print_not_covered, print_trace_result, recording_of
 from model_check.behaviour.files import write_file

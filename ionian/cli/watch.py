@@ -18,7 +18,7 @@ from pathlib import Path
 
 import click
 
-from ionian.cli.common import SpecCommand
+from ionian.cli.command_kinds import SpecCommand
 from model_check.behaviour.specs import file_of
 from model_check.behaviour.verdict import EXIT_STATUS
 from spec.language.errors import short_path

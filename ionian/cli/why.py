@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 from ionian.cli.files import write_json
-from ionian.report.check import console, print_next
 from ionian.report.definition import print_definition, print_meanings
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
+from ionian.report.printing import console, print_next
 from ionian.report.property import print_paragraph, print_property, print_story
 from ionian.report.rule import print_card
 from ionian.report.why import print_place_in_proof, print_why

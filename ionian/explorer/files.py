@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from ionian.cli.common import read_quorums
+from ionian.cli.protocols import read_quorums
 from ionian.explorer.address import MOST_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.recorded import LISTED, RecordedBehaviours

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING
 import click
 import networkx as nx
 
-from ionian.cli.common import SpecCommand
+from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.files import writable
 from ionian.former.dot import digraph, quoted
-from ionian.report.check import console
+from ionian.report.printing import console
 from model_check.behaviour.extras import install_command
 from model_check.behaviour.files import write_file
 from model_check.behaviour.progress import live_line

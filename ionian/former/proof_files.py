@@ -8,8 +8,8 @@ from pathlib import Path
 from ionian.former.dot import digraph, quoted
 from model_check.behaviour.files import write_file
 from model_check.prove.graph import Graph, proof_graph, write_proof_graph
-from model_check.prove.proof import Proof
 from model_check.prove.prover import Prover
+from model_check.prove.result import Proof
 from spec.language import IonianError
 
 

@@ -13,8 +13,10 @@ from model_check.explore.cross_check import CrossCheck
 from model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
 from model_check.infer.candidates.sifting import sift
 from model_check.prove.obligations import Obligation, obligations_of
-from model_check.prove.proof import check_provable, extent_of, grounds_of, search_small_scopes
+from model_check.prove.proof import search_small_scopes
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.result import extent_of, grounds_of
 from model_check.prove.switched_off import provable_part
 from spec.language import Protocol, Scope
 

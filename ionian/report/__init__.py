@@ -9,7 +9,8 @@ template of the page. It needs no network: styles, scripts and the trace are in 
 
 Modules:
 
-- `check.py`: `check`, `refine`, `simulate`, and what all reports share.
+- `check.py`: `check`, `refine`, `simulate`. `search_progress.py`: while they run.
+- `printing.py`, `counterexample.py`: what the reports share.
 - `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
 - `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
   for them.

@@ -8,17 +8,15 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.report.check import (
+from ionian.report.counterexample import (
     print_change,
     print_counterexample,
     print_end,
     print_explanation,
-    print_judgement,
-    print_origin,
     print_steps,
-    put,
 )
 from ionian.report.cross_check import MISSED, print_cross_check, refuted
+from ionian.report.printing import print_judgement, print_origin, put
 from model_check.behaviour.wording import counted, duration, number
 from model_check.bounded.bmc import BmcResult
 from model_check.bounded.counterexample import Counterexample

@@ -1,148 +1,30 @@
-"""The reports of `check`, `refine` and `simulate`: progress, counterexample, figures, verdict.
-
-Other reports use its parts.
-"""
+"""The reports of `check`, `refine` and `simulate`: what was searched, and with which result."""
 
 from __future__ import annotations
-
-import re
-import shlex
-import textwrap
-from collections.abc import Callable, Collection, Sequence
-from contextlib import AbstractContextManager
-from typing import IO
 
 from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.report.caveats import meaning, routine_lines
-from ionian.report.lanes import print_lanes
-from ionian.report.terminal import TextConsole
+from ionian.report.counterexample import print_end, print_images, print_trace
+from ionian.report.printing import console, print_judgement, print_origin, put
 from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.lanes import diagram, for_ever
-from model_check.behaviour.progress import announced, live
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, Judged
+from model_check.behaviour.lanes import for_ever
+from model_check.behaviour.progress import announced
+from model_check.behaviour.verdict import EXIT_STATUS
 from model_check.behaviour.wording import counted, duration, in_bytes, number, summary_of
 from model_check.explore.check import Result
-from model_check.explore.contract import Figures, Progress
-from model_check.explore.estimate import DISK_BYTES, estimate
+from model_check.explore.contract import Figures
 from model_check.explore.ladder import Ladder
 from model_check.explore.plan import ONE_PROCESS
 from model_check.explore.refine import RefinementResult
 from model_check.explore.simulate import Simulation
-from spec.language import State, Step
 
-_COLOURS = {0: "green", 1: "red", 3: "yellow"}
-"""The colour of a verdict, by its exit status."""
 BOX = "sets of states; --no-boxes counts single states"
-_SHORT = 24
 _LIKELY = 1e-6
 """If the probability of a fingerprint collision is at least this, the verdict names it."""
 _MANY = 10**8
 """A search of more states than this should use wide fingerprints."""
-
-
-def console(
-    file: IO[str] | None = None, *, stderr: bool = False, width: int | None = None
-) -> Console:
-    """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
-    # In a notebook, rich would write into the cell instead of the file, and would force colours.
-    return TextConsole(
-        file=file,
-        stderr=stderr,
-        width=width,
-        force_jupyter=False,
-        force_terminal=None if file is None else file.isatty(),
-        highlight=False,
-        markup=False,
-        emoji=False,
-        soft_wrap=False,
-    )
-
-
-def live_progress(
-    out: Console, *, with_verdict: bool = True
-) -> AbstractContextManager[Callable[[Progress], None]]:
-    """Show the progress of a search while the body runs, and a verdict whose report is slow."""
-    return live(out, progress_line, with_verdict=with_verdict)
-
-
-def progress_line(now: Progress) -> Text:
-    """The figures of a running search, on one line."""
-    if now.boxes or now.diagrams:
-        unit = ("box", "boxes") if now.boxes else ("state", "states")
-        found, tasks = counted(now.distinct_states, *unit), counted(now.frontier, "task")
-        costs = f"{now.seconds:.0f} s  memory {in_bytes(now.memory)}"
-        return Text(f"{found}  {tasks} left in this round  {costs}", style="dim")
-    rate = now.distinct_states / now.seconds if now.seconds else 0
-    return Text(
-        f"depth {now.depth}  {number(now.distinct_states)} distinct of "
-        f"{number(now.generated_states)} states  {number(round(rate))}/s\n"
-        f"frontier {number(now.frontier)}  {now.seconds:.0f} s"
-        + (f"  memory {in_bytes(now.memory)}" if now.memory else "")
-        + (f"  busiest action {now.busiest_action}" if now.busiest_action else "")
-        + (
-            f"\nexpecting {_costs(now.expected, now.seconds / now.distinct_states, now.cover)}"
-            if now.expected
-            else ""
-        ),
-        style="dim",
-    )
-
-
-def expectation(result: Result) -> str:
-    """How large an unfinished search will be, from its levels so far."""
-    if result.boxes:
-        return "estimate: none for boxes; --no-boxes estimates the slower search over states"
-    if result.diagrams:
-        return "estimate: none for diagrams; --estimate is for the slower search over states"
-    expected = estimate(result.levels, result.bounds.max_depth)
-    if expected is None:
-        return "estimate: too early to say how many states there are"
-    return f"estimate: {_costs(expected, result.seconds / result.distinct_states, result.cover)}"
-
-
-def _costs(expected: tuple[int, int], seconds: float, cover: bool) -> str:
-    """States, time and disk of a whole search, if each state takes some seconds."""
-    times = " to ".join(_long(count * seconds) for count in expected)
-    if cover:  # a saved search has no covering, and many more states
-        return f"{_range(expected)} states in all, {times}"
-    disk = " to ".join(in_bytes(count * DISK_BYTES) for count in expected)
-    return f"{_range(expected)} states in all, {times}; --save needs {disk} of disk"
-
-
-def _long(seconds: float) -> str:
-    """A duration of seconds to days, roughly."""
-    for unit, size, most in (("s", 1, 120), ("min", 60, 120), ("h", 3600, 48)):
-        if seconds < most * size:
-            return f"{seconds / size:.0f} {unit}"
-    return f"{seconds / 86400:.0f} days"
-
-
-def _range(expected: tuple[int, int]) -> str:
-    """Two numbers with two digits that count: `1,200,000 to 8,500,000`."""
-    return " to ".join(number(int(float(f"{count:.1e}"))) for count in expected)
-
-
-def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
-    """Print an indented text.
-
-    It is wrapped at the console's width, and the lines after the first are indented further.
-    """
-    start = " " * (indent if first is None else first)
-    wrapped = textwrap.wrap(
-        text,
-        out.width,
-        initial_indent=start,
-        subsequent_indent=" " * (indent + 2),
-        break_on_hyphens=False,
-        drop_whitespace=True,
-    )
-    for line in wrapped or [""]:
-        out.print(Text(line, style=style), soft_wrap=True)
 
 
 def print_result(out: Console, result: Result, *, full: bool = False, stats: bool = False) -> None:
@@ -167,49 +49,6 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
         out.print()
         print_trace(out, result.unjudged, full=full)
     print_end(out, result, _where(result), full=full, joint="; but ")
-
-
-def print_end(
-    out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; "
-) -> None:
-    """Print the end of a report: the counterexample, if there is one, then the verdict."""
-    if result.trace is not None and result.explanation is not None:
-        out.print()
-        print_counterexample(out, result.trace, result.explanation, full=full)
-    out.print()
-    print_judgement(out, result, found, joint)
-
-
-def print_judgement(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
-    """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
-    caveats = result.caveats
-    print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))
-    for line in routine_lines(caveats):
-        put(out, line, 0, style="dim")
-
-
-def print_verdict(out: Console, verdict: str, where: str) -> None:
-    """Print a verdict with its meaning, wrapped between words."""
-    for line in verdict_line(verdict, where).wrap(out, out.width):
-        line.rstrip()
-        out.print(line)
-
-
-def print_origin(out: Console, origin: Origin) -> None:
-    """Print what was checked, as arguments for a command."""
-    _print_command(out, shlex.join(origin.arguments()), "bold")
-
-
-def _print_command(out: Console, command: str, style: str) -> None:
-    """Print a command so that it can be copied: a long one continues after a backslash."""
-    lines = textwrap.wrap(
-        command,
-        out.width - 2,
-        subsequent_indent="  ",
-        break_on_hyphens=False,
-        break_long_words=False,
-    )
-    out.print(Text(" \\\n".join(lines), style=style), soft_wrap=True)
 
 
 def _searched(result: Result) -> str:
@@ -314,101 +153,6 @@ def print_warnings(out: Console, result: Figures) -> None:
         is_on_screen = out.is_terminal and console(stderr=True).is_terminal and warning in announced
         if not is_on_screen:
             put(out, f"warning: {warning}", 0, style="yellow")
-
-
-def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
-    """Print a behaviour in lanes. `full` shows all variables that each step changes."""
-    if full or trace.origin.protocol is None:
-        print_steps(out, "initial state", [step for step, _ in trace.steps], trace.states)
-        if trace.loop is not None:
-            put(out, f"then {for_ever(trace.loop, len(trace.steps))}", 6)
-    else:
-        print_lanes(out, diagram(trace.origin.protocol, trace))
-
-
-def print_steps(
-    out: Console,
-    start: str,
-    steps: Sequence[Step],
-    states: Sequence[State],
-    matters: Collection[str] | None = None,
-) -> None:
-    """Print the first state, then each step with its changes.
-
-    If the last step has no value, there is no state after it.
-
-    `matters` names the variables of the first state that are shown first; the others follow,
-    marked. None for no such order.
-    """
-    out.print(Text(f"   0  {start}", style="bold"))
-    others = [name for name, _ in states[0].items() if matters is not None and name not in matters]
-    for heading, names in (
-        ("", [name for name, _ in states[0].items() if name not in others]),
-        ("not read by this step or property:", others),
-    ):
-        if heading and names:
-            put(out, heading, 6, style="dim")
-        for line in repr(
-            State(tuple(names), tuple(states[0][name] for name in names))
-        ).splitlines():
-            put(out, line, 8, style="dim" if heading else "")
-    for position, step in enumerate(steps, start=1):
-        put(out, f"{position:>4}  {step}", 6, first=0, style="bold")
-        if position < len(states):
-            for line in states[position - 1].diff(states[position]) or ["(nothing changes)"]:
-                put(out, line, 8)
-
-
-def print_counterexample(
-    out: Console, trace: Trace, explanation: Explanation, *, full: bool = False
-) -> None:
-    """Print a behaviour, then the violated property, the conjunct that fails, and its values."""
-    print_trace(out, trace, full=full)
-    out.print()
-    print_explanation(out, explanation)
-
-
-def print_explanation(out: Console, found: Explanation) -> None:
-    """Print a violated property.
-
-    The text has its meaning, the failing conjunct with its place, and the values that falsify it.
-    """
-    put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
-    put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
-    if found.given:
-        put(out, f"given: {' and '.join(found.given)}", 2)
-    shown = found.facts()
-    short = [text for text in shown if len(text) <= _SHORT]
-    if short:
-        put(out, ", ".join(short), 2)
-    for text in shown:
-        if text not in short:
-            put(out, text, 2)
-    if difference := _difference(found):
-        put(out, difference, 2)
-
-
-def _difference(found: Explanation) -> str:
-    """For two records that should be equal and are so in part: what differs.
-
-    In a small scope, two writes often carry the same value.
-    """
-    values = dict(found.values)
-    sides = [
-        re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, ""))
-        for side in found.conjunct.split(" == ")
-    ]
-    if len(sides) != 2 or sides[0] is None or sides[1] is None or sides[0][1] != sides[1][1]:
-        return ""
-    one, other = (side[2].split(", ") for side in sides if side)
-    same = [field for field in one if field in other]
-    different = [field.partition("=")[0] for field in one if field not in other]
-    return (
-        f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, "
-        f"both have {', '.join(same)}."
-        if same
-        else ""
-    )
 
 
 def _print_coverage(out: Console, result: Figures) -> None:
@@ -522,26 +266,6 @@ def _shortest(result: Result) -> str:
     )
 
 
-def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
-    """Print the last step of a trace as the abstract protocol sees it, which forbids it.
-
-    A trace without steps shows its initial state instead.
-    """
-    what = (
-        f"No step of {abstract} does what step {len(trace.steps)} does to its state"
-        if images[1:]
-        else f"{abstract} does not start in this state"
-    )
-    put(out, f"{what}:", 0, style="bold")
-    print_change(out, *images)
-
-
-def print_change(out: Console, before: State, after: State | None = None) -> None:
-    """Print what changes between two states, or all of a single state."""
-    for line in repr(before).splitlines() if after is None else before.diff(after):
-        put(out, line, 2)
-
-
 def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
     """Print what was compared, the counterexample, and the verdict.
 
@@ -602,28 +326,3 @@ def _after_walks(result: Simulation) -> str:
     if result.trace is not None:
         return f"{result.property} in walk {result.walks}; a shorter run may exist"
     return "in these walks"
-
-
-def print_next(out: Console, text: str) -> None:
-    """Print the next useful command, if there is one."""
-    for line in text.splitlines():
-        if line.startswith("next: ionian "):
-            _print_command(out, line, "dim")
-        else:
-            put(out, line, 0, style="dim")
-
-
-def verdict_line(verdict: str, where: str) -> Text:
-    """The last line of a report."""
-    colour = "red" if verdict == "not_proved" else _COLOURS[EXIT_STATUS[verdict]]
-    return Text(verdict.replace("_", " ").upper(), style=f"bold {colour}") + Text(
-        f"  {where}", style="not bold default"
-    )
-
-
-def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
-    """Print a verdict that names a file.
-
-    In a terminal it is wrapped between words; elsewhere it stays one line, for `grep`.
-    """
-    out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)

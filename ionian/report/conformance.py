@@ -14,12 +14,12 @@ from conformance.explaining.reason import decisive_refusal, reason_of
 from conformance.judging.describe import capitalized, name_nodes
 from conformance.judging.progress import Stuck
 from conformance.judging.violation import RefinementViolation
-from conformance.making.cluster import Effect, Play, as_call
 from conformance.making.outcome import Failure
+from conformance.making.play import Effect, Play, as_call
 from conformance.own_raft.runs import output_of
 from conformance.own_raft.values import is_users
 from impl import paxos, raft
-from ionian.report.check import console, put
+from ionian.report.printing import console, put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.refusal import Refusal

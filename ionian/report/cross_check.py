@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from rich.console import Console
 
-from ionian.report.check import print_counterexample, print_images, print_origin, print_trace, put
+from ionian.report.counterexample import print_counterexample, print_images, print_trace
+from ionian.report.printing import print_origin, put
 from model_check.behaviour.wording import counted
 from model_check.explore.cross_check import CrossCheck, Refutation, Searched
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from rich.console import Console
 
-from ionian.report.check import print_next, put
+from ionian.report.printing import print_next, put
 from ionian.report.rule import print_source
 from model_check.study.definitions import Defined
 from model_check.study.names import Meaning

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from rich.console import Console
 
-from ionian.report.check import put
+from ionian.report.printing import put
 from model_check.behaviour.lanes import Lanes
 from model_check.behaviour.wording import abridged, summary_of
 from model_check.study.dominoes import Dominoes

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
-from ionian.report.check import put
+from ionian.report.printing import put
 from model_check.behaviour.trace import Trace
 from proofs import SHIPPED
 from spec.language import IonianError, Protocol

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
-from ionian.report.check import put
+from ionian.report.printing import put
 from model_check.behaviour.caveats import NOT_COVERED, Caveat
 
 

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
-from ionian.report.check import print_verdict_on_file, put
 from ionian.report.files import print_file_caveats
+from ionian.report.printing import print_verdict_on_file, put
 from model_check.behaviour.wording import abridged, counted, duration, number
 from model_check.histories.checker import INTERRUPTED, Result, final_state
 from model_check.histories.explain import NonLinearizable

@@ -9,8 +9,8 @@ from pathlib import Path
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_verdict, put
 from ionian.report.cross_check import print_refutation, refuted
+from ionian.report.printing import print_verdict, put
 from ionian.report.proof import print_proof
 from model_check.behaviour.wording import counted, duration
 from model_check.infer.inference import Inference

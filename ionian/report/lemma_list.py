@@ -6,7 +6,7 @@ import shlex
 
 from rich.console import Console
 
-from ionian.report.check import print_next, put
+from ionian.report.printing import print_next, put
 from spec.language import Protocol
 
 _PROPERTIES = "safety properties"

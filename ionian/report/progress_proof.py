@@ -8,8 +8,9 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.report.caveats import meaning, routine_lines
-from ionian.report.check import print_next, print_origin, print_steps, print_verdict, put
+from ionian.report.counterexample import print_steps
 from ionian.report.cross_check import print_refutation, refuted
+from ionian.report.printing import print_next, print_origin, print_verdict, put
 from ionian.report.proof import print_open
 from ionian.report.theorems import command_for, print_heading, print_lasso, print_theorem, values_of
 from model_check.behaviour.wording import counted, duration, number
@@ -18,7 +19,7 @@ from model_check.progress.runs import with_all_variables
 from model_check.progress.solving import Outcome
 from model_check.progress.theorems import Applied, RankPart, Stage, Theorem
 from model_check.prove.ledger import solver_version
-from model_check.prove.proof import scope_of
+from model_check.prove.result import scope_of
 from proofs.catalogue import formula
 from spec.language import Protocol, Scope
 from spec.language.types import BOOL, SetType

@@ -12,8 +12,8 @@ from rich.text import Text
 
 from ionian.report.bounded import print_counterexample_to_induction
 from ionian.report.caveats import meaning, routine_lines
-from ionian.report.check import print_verdict, put
 from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
+from ionian.report.printing import print_verdict, put
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number, summary_of
@@ -23,8 +23,8 @@ from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
 from model_check.prove.ledger import solver_version
 from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.proof import Proof, scope_of
 from model_check.prove.prover import Discharge
+from model_check.prove.result import Proof, scope_of
 from proofs.inherited import unproved
 from spec.language import Protocol, ir
 from spec.language.errors import short_path

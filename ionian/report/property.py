@@ -11,7 +11,7 @@ from pathlib import PurePath
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_next, put
+from ionian.report.printing import print_next, put
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.wording import listed
 from model_check.study.card import PropertyCard, StoryRun

@@ -12,7 +12,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from ionian.report.check import console
+from ionian.report.printing import console
 from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.verdict import Judged
 from spec.language import IonianError, Protocol
@@ -20,7 +20,7 @@ from spec.language import IonianError, Protocol
 if TYPE_CHECKING:
     from ionian.report.code_proof import CodeProofResult
     from model_check.prove.obligations import Obligation
-    from model_check.prove.proof import Proof
+    from model_check.prove.result import Proof
 
 _GREATEST_SEED = 2**31 - 1
 
@@ -103,14 +103,14 @@ def prove(
             construct without an unbounded form.
     """
     from ionian.report.proof import print_proof  # noqa: PLC0415  # imports Z3
-    from model_check.prove import processes, proof, prover  # noqa: PLC0415  # likewise
+    from model_check.prove import processes, prover, selection  # noqa: PLC0415  # likewise
     from proofs.named import prove_named  # noqa: PLC0415  # likewise
 
     _check_spec(spec)
     _check_limits(timeout, seed)
     found = prove_named(
         lambda: spec,
-        selection=proof.Selection(_names("lemmas", lemmas), _names("actions", actions)),
+        selection=selection.Selection(_names("lemmas", lemmas), _names("actions", actions)),
         without=_names("without", without),
         limits=prover.Limits(timeout, seed),
         jobs=processes.IN_THIS_PROCESS,

@@ -20,9 +20,9 @@ from conformance.against.reach import Gap
 from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
 from conformance.campaign import Campaign
 from ionian.report.caveats import uncovered
-from ionian.report.check import console, put, verdict_line
 from ionian.report.code_proof import line_ranges
 from ionian.report.conformance import SCREEN, describe_setting, print_failure
+from ionian.report.printing import console, put, verdict_line
 from model_check.behaviour.progress import live
 from model_check.behaviour.wording import abridged, counted, duration, listed, number
 

@@ -8,9 +8,9 @@ from collections.abc import Iterable
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_next, put
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lanes import print_lanes
+from ionian.report.printing import print_next, put
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.wording import counted
 from model_check.study.dominoes import Dominoes

@@ -19,9 +19,9 @@ from impl.simulation.latency import MILLISECOND, SECOND
 from impl.simulation.simulation import Simulation
 from impl.simulation.workload import READS
 from ionian.report.caveats import uncovered
-from ionian.report.check import put, verdict_line
 from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
+from ionian.report.printing import put, verdict_line
 from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.itf import Json

@@ -9,7 +9,8 @@ import io
 from collections.abc import Collection
 from typing import Any
 
-from ionian.report.check import console, print_result
+from ionian.report.check import print_result
+from ionian.report.printing import console
 from model_check.behaviour.scope_limits import searchable
 from model_check.explore.check import Result, check
 from model_check.prove.on_demand import prover

@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
-from ionian.report.check import print_judgement, print_origin, print_trace, put
+from ionian.report.counterexample import print_trace
+from ionian.report.printing import print_judgement, print_origin, put
 from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import Origin
 from model_check.behaviour.wording import counted, duration, number, summary_of

@@ -9,7 +9,8 @@ from functools import partial
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import BOX, print_judgement, print_result, put, reductions
+from ionian.report.check import BOX, print_result, reductions
+from ionian.report.printing import print_judgement, put
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number
 from model_check.explore.thorough import Climb

@@ -14,8 +14,8 @@ from typing import Any
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.check import print_verdict_on_file, put
 from ionian.report.files import labelled, print_file_caveats
+from ionian.report.printing import print_verdict_on_file, put
 from ionian.report.recording import Divergence, Event, Recording
 from model_check.behaviour.caveats import Caveat
 from model_check.behaviour.inputs.file import cut_off_caveat

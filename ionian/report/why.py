@@ -10,9 +10,9 @@ from dataclasses import replace
 
 from rich.console import Console
 
-from ionian.report.check import put
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lanes import print_lanes
+from ionian.report.printing import put
 from model_check.behaviour.explain import body_of, narrow, shown_place
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.wording import abridged, listed

@@ -11,8 +11,10 @@ from model_check.infer.candidates.houdini import Houdini
 from model_check.infer.lemmas import Draft
 from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import obligations_of
-from model_check.prove.proof import Proof, Selection, search_small_scopes
+from model_check.prove.proof import search_small_scopes
 from model_check.prove.prover import Discharge, Limits, Prover
+from model_check.prove.result import Proof
+from model_check.prove.selection import Selection
 from model_check.prove.sort_order import order_of
 from model_check.prove.switched_off import provable_part
 from spec.language import SpecError

@@ -27,8 +27,9 @@ from model_check.infer.search.simplifying import inductive_part, simplified
 from model_check.infer.search.strengthening import Strengthening
 from model_check.prove.definedness import DEFINED
 from model_check.prove.obligations import Encoding
-from model_check.prove.proof import Proof, check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits
+from model_check.prove.result import Proof
 from model_check.prove.switched_off import provable_part
 from spec.language import Protocol
 

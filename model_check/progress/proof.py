@@ -33,8 +33,11 @@ from model_check.prove.definedness import DEFINED
 from model_check.prove.ledger import read_ledger, solver_version
 from model_check.prove.obligations import obligations_of
 from model_check.prove.processes import IN_THIS_PROCESS, Task
-from model_check.prove.proof import Proof, Selection, check_provable, prove, replaced_members
+from model_check.prove.proof import prove
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits
+from model_check.prove.result import Proof, replaced_members
+from model_check.prove.selection import Selection
 from model_check.prove.switched_off import left_off, provable_part, whole_of, with_idle_history
 from spec.language import Protocol, ir
 

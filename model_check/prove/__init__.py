@@ -51,7 +51,8 @@ order of queries nor on the number of processes.
 
 Also in this folder:
 
-- `proof.py`, `processes.py`: select the obligations, and run the provers.
+- `provable.py`, `selection.py`: check the protocol, and select the obligations.
+- `proof.py`, `processes.py`, `result.py`: run the provers, and sum up the result.
 - `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
 - `extremes.py`: `min` and `max` of many values, and neighbours in a ring.
 - `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not

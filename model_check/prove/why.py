@@ -15,7 +15,7 @@ from model_check.behaviour import itf
 from model_check.prove.minimal import Minimizer
 from model_check.prove.needs import Link, Needs
 from model_check.prove.obligations import Obligation, obligations_of, untouched
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Discharge, Limits, Prover
 from model_check.prove.switched_off import provable_part
 from model_check.prove.third_node import with_third_node

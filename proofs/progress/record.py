@@ -20,8 +20,9 @@ from model_check.progress.solving import ClaimProver, Outcome
 from model_check.prove.ledger import ledger_of, ledger_text, read_ledger
 from model_check.prove.obligations import UNTOUCHED
 from model_check.prove.processes import IN_THIS_PROCESS
-from model_check.prove.proof import Selection, prove
+from model_check.prove.proof import prove
 from model_check.prove.prover import Discharge, Limits, Prover, Support
+from model_check.prove.selection import Selection
 from proofs.ledger import worth_keeping
 from proofs.progress import SHIPPED, find_progress
 from proofs.second_solver import decide, write_row

@@ -13,8 +13,8 @@ from conformance.explaining.repeat import Repetition, Step, renamed
 from conformance.explaining.shorten import shorten
 from conformance.judging.progress import World
 from conformance.judging.violation import RefinementViolation
-from conformance.making.cluster import Play
 from conformance.making.outcome import Failure
+from conformance.making.play import Play
 from conformance.raft.cluster import RaftCluster
 from conformance.raft.scenarios import RUNS
 from impl.raft import replication

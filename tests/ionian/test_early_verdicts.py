@@ -65,7 +65,7 @@ def before(monkeypatch, capsys):
         (EXPLAINING, "check --engine interpreter --max-time 3000"),
         (EXPLAINING, "simulate --engine interpreter"),
         (EXPLAINING, "bmc --depth 1"),
-        ("ionian.cli.common:write_counterexample", "check --engine interpreter --html run.html"),
+        ("ionian.cli.output:write_counterexample", "check --engine interpreter --html run.html"),
         ("model_check.infer.refuting:_shortened", "prove --suggest"),
     ],
 )

@@ -8,8 +8,9 @@ import z3
 
 from model_check.prove.ledger import read_ledger, redundant
 from model_check.prove.obligations import Obligation, obligations_of, untouched
-from model_check.prove.proof import Selection, prove
+from model_check.prove.proof import prove
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.selection import Selection
 from proofs import find_proof
 from proofs.deployed.drift import timers_keep_their_bounds
 from proofs.durable_raft import DurableRaftProof

@@ -7,7 +7,8 @@ from model_check.behaviour.specs import find_protocol
 from model_check.explore.cross_check import small_scopes
 from model_check.prove.ledger import read_ledger
 from model_check.prove.obligations import Obligation
-from model_check.prove.proof import check_provable, replaced_members
+from model_check.prove.provable import check_provable
+from model_check.prove.result import replaced_members
 from proofs import SHIPPED, shipped_proof
 from proofs.inherited import shipped_base, with_inherited
 from spec.language import SpecError

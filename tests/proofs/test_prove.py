@@ -17,8 +17,9 @@ from ionian.cli.main import run
 from model_check.prove.finite_models import SmallClusters
 from model_check.prove.ledger import read_ledger, redundant, users_of
 from model_check.prove.obligations import Obligation, Query, obligations_of
-from model_check.prove.proof import Selection, prove
+from model_check.prove.proof import prove
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.selection import Selection
 from proofs.paxos import PaxosProof
 from proofs.raft import RaftProof
 from spec.language import Protocol, Scope, ir, lemma

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 from conformance.against.tapes.states import States
 from conformance.against.tapes.tape import Call, Limit, Marks, Script
-from conformance.making.cluster import Play
+from conformance.making.play import Play
 from impl.host import Host
 from impl.host.events import BeginWrite, Deliver, Event, FinishWrite
 from impl.raft import MemoryStorage

@@ -9,8 +9,9 @@ from conformance.against.behaviour import Behaviour
 from conformance.against.tapes.states import States
 from conformance.against.tapes.tape import Call, Limit, Marks, Script
 from conformance.against.twins import snapshot_hidden
-from conformance.making.cluster import Play, hurried
+from conformance.making.cluster import hurried
 from conformance.making.limits import limits_restored, set_limit
+from conformance.making.play import Play
 from conformance.making.runs import Runs
 from impl.host.events import Deliver, Event
 from impl.host.host import CommandLog, StateMachine

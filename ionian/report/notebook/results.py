@@ -7,9 +7,11 @@ import io
 from rich.console import Console
 
 from ionian.report import check, histories, traces
+from ionian.report.counterexample import print_trace
 from ionian.report.falls import print_falls
 from ionian.report.lanes import print_lanes
 from ionian.report.notebook.cell import Cell
+from ionian.report.printing import console, print_origin, put
 from ionian.report.recording import renamed
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.shown import Shown
@@ -24,7 +26,7 @@ from model_check.traces.verdict import Result as TraceResult
 def as_text(result: Shown) -> str:
     """What `print` shows."""
     text = io.StringIO()
-    _print(check.console(text), result)
+    _print(console(text), result)
     return text.getvalue().rstrip("\n")
 
 
@@ -59,10 +61,10 @@ def _print(out: Console, result: Shown) -> None:
 
 
 def _print_run(out: Console, run: Trace) -> None:
-    check.print_origin(out, run.origin)
-    check.print_trace(out, run)
+    print_origin(out, run.origin)
+    print_trace(out, run)
     if run.violates:
-        check.put(out, f"This run violates {run.violates}.", 0, style="bold")
+        put(out, f"This run violates {run.violates}.", 0, style="bold")
 
 
 def _print_last_steps(out: Console, result: TraceResult) -> None:
@@ -76,5 +78,5 @@ def _print_last_steps(out: Console, result: TraceResult) -> None:
     else:
         print_lanes(out, lanes)
     if result.left_out:
-        check.put(out, f"These logs leave out {result.left_out:,} entries that no line shows.", 0)
+        put(out, f"These logs leave out {result.left_out:,} entries that no line shows.", 0)
     out.print()

@@ -24,7 +24,7 @@ from spec_files import load
 
 from model_check.behaviour.evaluation import ill_typed
 from model_check.explore.contract import NotCompilable, Options
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from spec.language import NotEnabled, SpecError, State
 from spec.language.edge.running import UNDEFINED

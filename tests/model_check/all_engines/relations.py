@@ -23,7 +23,8 @@ from spec_families import FAMILIES
 from spec_files import load
 
 from ionian import check, prove, refine, simulate
-from ionian.report.check import console, print_trace
+from ionian.report.counterexample import print_trace
+from ionian.report.printing import console
 from model_check.behaviour.evaluation import guarded, successors
 from model_check.bounded.bmc import bmc
 from model_check.bounded.induction import induct

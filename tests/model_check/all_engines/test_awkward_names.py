@@ -19,7 +19,7 @@ from ionian.report.check import print_result
 from model_check.bounded.bmc import bmc
 from model_check.bounded.induction import induct
 from model_check.prove.obligations import Obligation
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from model_check.tla import export
 

@@ -11,7 +11,7 @@ import pytest
 from rich.console import Console
 
 from ionian import check
-from ionian.report.check import print_explanation, print_trace
+from ionian.report.counterexample import print_explanation, print_trace
 from model_check.behaviour.explain import Explanation
 from model_check.behaviour.lanes import diagram
 from model_check.behaviour.rule_notes import rule_notes

@@ -14,7 +14,9 @@ from rich.console import Console
 
 from ionian import assert_holds, check, simulate
 from ionian import check as check_module_export
-from ionian.report.check import console, print_result, progress_line
+from ionian.report.check import print_result
+from ionian.report.printing import console
+from ionian.report.search_progress import progress_line
 from model_check.behaviour.evaluation import TYPE_INVARIANT
 from model_check.behaviour.explain import explain
 from model_check.behaviour.trace import replay_path

@@ -10,7 +10,8 @@ from dataclasses import replace
 import pytest
 
 from ionian import check
-from ionian.report.check import console, print_result
+from ionian.report.check import print_result
+from ionian.report.printing import console
 from model_check.behaviour.verdict import EngineError, confirm
 from model_check.tla import export
 from spec.consensus import Consensus

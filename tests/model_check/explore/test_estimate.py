@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
-from ionian.report.check import progress_line
+from ionian.report.search_progress import progress_line
 from model_check.explore import interpreter, native
 from model_check.explore.contract import Options, Progress
 from model_check.explore.estimate import estimate

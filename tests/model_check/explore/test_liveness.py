@@ -17,7 +17,8 @@ import numpy.typing as npt
 import pytest
 
 from ionian import assert_holds, check
-from ionian.report.check import console, print_result
+from ionian.report.check import print_result
+from ionian.report.printing import console
 from model_check.behaviour import itf
 from model_check.behaviour.endless import instances
 from model_check.behaviour.fairness import Fairness

@@ -6,7 +6,7 @@ import z3
 from model_check.behaviour.switches import switches_off
 from model_check.explore.check import check
 from model_check.prove.obligations import UNTOUCHED, Obligation
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from spec.language import Scope, ScopeError, SpecError
 

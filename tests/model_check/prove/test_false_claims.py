@@ -16,7 +16,7 @@ from ionian import check
 from model_check.bounded.bmc import bmc
 from model_check.bounded.induction import induct
 from model_check.prove.obligations import obligations_of
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from spec.language import Protocol, SpecError
 

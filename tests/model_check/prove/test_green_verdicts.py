@@ -13,8 +13,8 @@ import z3
 
 from ionian import check
 from ionian.report.bounded import print_bmc, print_induction
-from ionian.report.check import console
 from ionian.report.inference import print_inference
+from ionian.report.printing import console
 from ionian.report.proof import print_proof
 from model_check.behaviour.trace import first_wrong_step
 from model_check.bounded import induction
@@ -28,8 +28,8 @@ from model_check.prove import formulas, proof
 from model_check.prove.environment import Naming
 from model_check.prove.houdini import suggest
 from model_check.prove.obligations import Encoding
-from model_check.prove.proof import Selection
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.selection import Selection
 from model_check.prove.sorts import le, lt
 from model_check.tla.module import Module
 from spec.language import Scope, SpecError, ir

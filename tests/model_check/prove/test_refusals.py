@@ -9,7 +9,7 @@ import pytest
 
 from ionian import check
 from model_check.prove.obligations import obligations_of
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from spec.language import SpecError
 

@@ -3,8 +3,8 @@
 import pytest
 
 from model_check.prove.obligations import Obligation
-from model_check.prove.proof import scope_of
 from model_check.prove.prover import Limits, Prover
+from model_check.prove.result import scope_of
 
 SPEC = """
 from ionian import *

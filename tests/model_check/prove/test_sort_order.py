@@ -3,7 +3,7 @@
 import pytest
 
 from model_check.prove.obligations import obligations_of
-from model_check.prove.proof import check_provable
+from model_check.prove.provable import check_provable
 from model_check.prove.prover import Limits, Prover
 from model_check.prove.sort_order import default_order
 from proofs import shipped_proof

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import check
-from ionian.cli.common import build
+from ionian.cli.protocols import build
 from ionian.explorer.address import read_address
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.ladder import Ladder

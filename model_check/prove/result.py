@@ -1,0 +1,254 @@
+"""The result of the prover: its verdict, and what the proof assumes and leaves out."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
+from model_check.behaviour.gate import Grounds, caveats_of, objection
+from model_check.behaviour.quorum_notes import quorum_axioms
+from model_check.behaviour.redefined import redefinitions
+from model_check.behaviour.spec_caveats import class_caveats, removed_rules, unasked
+from model_check.behaviour.trace import scope_option
+from model_check.behaviour.verdict import Judged, as_json
+from model_check.bounded.bmc import beyond_solvers, temporal_names
+from model_check.explore.cross_check import CrossCheck
+from model_check.prove.arithmetic import arithmetic_of
+from model_check.prove.definedness import DEFINED
+from model_check.prove.inheritance import Inheritance
+from model_check.prove.ledger import entry_of, solver_version
+from model_check.prove.obligations import IMPLICATION, INITIATION, obligations_of
+from model_check.prove.prover import Discharge, Limits
+from model_check.prove.selection import Selection
+from model_check.prove.switched_off import (
+    left_off,
+    whole_of,
+)
+from spec.language import Protocol, ir
+from spec.language.types import SeqType
+
+
+@dataclass(frozen=True)
+class Proof(Judged):
+    """The result of a run of the prover."""
+
+    protocol: type[Protocol]
+    outcomes: tuple[Discharge, ...]
+    selection: Selection
+    without: frozenset[str]
+    limits: Limits
+    seconds: float
+    stopped: str = ""
+    cross_check: CrossCheck | None = None
+    """CPython's search of small scopes. An open proof has it only if it found a violation."""
+    inherited: Inheritance | None = None
+    without_lemmas: tuple[str, ...] = ()
+    """The lemmas that the user has removed. `protocol` lacks them."""
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover. An open proof claims nothing, so it has few."""
+        found = [*removed_rules(self.protocol, self.without), *left_off(self.protocol)]
+        found += naming("skipped", "removed lemmas", self.without_lemmas, routine=True)
+        found += self.inherited.caveats() if self.inherited else ()
+        if (grounds := self._grounds()) is not None:
+            found += [*caveats_of(grounds), *extent_of(self.protocol, self.selection)]
+        elif self.verdict == "partly_proved":
+            found += self._of_a_part()
+        return tuple(found)
+
+    def _of_a_part(self) -> Iterator[Caveat]:
+        if any(f.obligation.action not in (INITIATION, IMPLICATION) for f in self.outcomes):
+            yield Caveat("assumed", "assumed", ("all lemmas hold before the step",), routine=True)
+
+    def _grounds(self) -> Grounds | None:
+        if self.cross_check is None or self.cross_check.refutation is not None:
+            return None
+        return grounds_of(self.protocol, self.outcomes, self.cross_check, self.selection)
+
+    @property
+    def objection(self) -> str:
+        """Why the discharged obligations are not a proof. Empty if the gate has no objection."""
+        grounds = self._grounds()
+        return "" if grounds is None else objection(grounds)
+
+    @property
+    def open(self) -> list[Discharge]:
+        """The obligations that are not discharged."""
+        return [f for f in self.outcomes if not f.discharged]
+
+    @property
+    def verdict(self) -> str:
+        """`proved`: the selected lemmas hold in every reachable state.
+
+        `partly_proved`: only the selected actions were checked.
+
+        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython has
+        found a run that violates a property.
+        """
+        if self.cross_check is not None and self.cross_check.refutation is not None:
+            return "violated"
+        if not self.open and not self.stopped and not self.objection:
+            return "partly_proved" if self.selection.actions else "proved"
+        return "not_proved" if any(f.result == "sat" for f in self.open) else "inconclusive"
+
+    def to_json(self) -> dict[str, Any]:
+        """The whole result as JSON data."""
+        return {
+            "spec": self.protocol.ir.name,
+            "verdict": self.verdict,
+            "scope": scope_of(self.protocol),
+            "assumed": assumptions(self.protocol),
+            "switches": [name for name, _ in self.protocol.ir.switches],
+            "without": sorted(self.without),
+            **({"without_lemmas": list(self.without_lemmas)} if self.without_lemmas else {}),
+            "selected": {
+                "lemmas": list(self.selection.lemmas),
+                "actions": list(self.selection.actions),
+            },
+            "solver": solver_version(),
+            "seed": self.limits.seed,
+            "timeout": self.limits.timeout,
+            "obligations": [_entry(f) for f in self.outcomes],
+            "stopped": self.stopped,
+            "objection": self.objection,
+            "caveats": as_json(self.caveats),
+            "not_checked": list(temporal_names(self.protocol.ir)),
+            "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
+            "seconds": round(self.seconds, 2),
+            **({"inherited": self.inherited.to_json(self.protocol)} if self.inherited else {}),
+        }
+
+
+def grounds_of(
+    protocol: type[Protocol],
+    outcomes: Collection[Discharge],
+    searched: CrossCheck,
+    selection: Selection = Selection(),
+) -> Grounds:
+    """What some discharged obligations show, and what they only assume."""
+    done = {outcome.obligation for outcome in outcomes}
+    shown = {obligation.lemma for obligation in done}
+    used = {name for outcome in outcomes for support in outcome.support for name in support}
+    needed = {DEFINED, *shown, *used, *arithmetic_of(protocol)}
+    missing = dict.fromkeys(
+        o.lemma for o in obligations_of(protocol) if o.lemma in needed and o not in done
+    )
+    stated = (
+        *(p.name for p in protocol.ir.safety_properties),
+        *(r.name for r in protocol.ir.refinements),
+    )
+    asked = selection.lemmas or stated
+    checked = tuple(name for name in asked if name in shown)
+    temporal = () if selection.lemmas else temporal_names(protocol.ir)
+    return Grounds(
+        judged=len(done),
+        unit="obligation",
+        checked=checked,
+        skipped=tuple(name for name in asked if name not in shown),
+        assumed=tuple(missing),
+        caveats=(
+            *_obstacles(protocol, searched),
+            *beyond_solvers(checked, temporal, "use `ionian check`, or add --progress"),
+            *searched.obstacles(),
+        ),
+    )
+
+
+def _obstacles(protocol: type[Protocol], searched: CrossCheck) -> Iterator[Caveat]:
+    if not searched.states:
+        fix = "weaken the guards of `init`, or give the spec a `default_scope` that has one"
+        yield Caveat("never_reached", "no initial state was found", (), fix, "not_green")
+    yield from replaced_members(protocol)
+
+
+def replaced_members(protocol: type[Protocol]) -> Iterator[Caveat]:
+    """The obstacle for a proof that changes its spec, and is not declared a variant."""
+    changed = redefinitions(protocol)
+    if changed is not None and not changed.is_meant:
+        spec, these = changed.spec.__name__, "these" if changed.names[1:] else "it"
+        variant = f"class {protocol.ir.name}({spec}, variant=True)"
+        fix = f"rename {these}, or declare a variant: `{variant}`"
+        yield Caveat(
+            "replaced",
+            f"not a proof of {spec}, whose members it replaces",
+            changed.names,
+            fix,
+            "not_green",
+        )
+
+
+def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> Iterator[Caveat]:
+    """What a complete proof assumes and leaves out."""
+    changed = redefinitions(protocol)
+    if changed is not None and changed.is_meant:
+        yield changed.caveat(f"not a proof of {changed.spec.__name__}")
+    if selection.lemmas:
+        yield from unasked(protocol.ir, selection.lemmas)
+    if assumed := assumptions(protocol):
+        yield Caveat("assumed", f"assumed: {'; '.join(assumed)}", routine=True)
+    yield from class_caveats(whole_of(protocol), protocol.ir)
+    yield Caveat("skipped", NOT_COVERED, ("liveness", "implementations"), routine=True)
+
+
+def _entry(found: Discharge) -> dict[str, Any]:
+    """An outcome as JSON data. An open one has its reason or its counterexample."""
+    entry = entry_of(found)
+    if found.reason:
+        entry["reason"] = found.reason
+    if found.counterexample is not None:
+        entry["counterexample_to_induction"] = found.counterexample.to_json()
+    return entry
+
+
+def scope_of(protocol: type[Protocol]) -> str:
+    """The sizes for which a proof holds, as text.
+
+    For Raft, these are any cluster size, log length, and number of terms, values and messages.
+    """
+    voters = ir.sorts_with_quorums(protocol.ir)
+    logs = {
+        t.index
+        for t in ir.walk_all(tuple(v.type for v in protocol.ir.variables))
+        if isinstance(t, SeqType)
+    }
+    counted = [
+        scope_option(name)[2:].replace("-", " ")
+        for name, sort in protocol.sort_names().items()
+        if sort.name not in voters and sort not in logs
+    ]
+    if any(
+        isinstance(parameter.domain, ir.SetDomain)
+        for action in protocol.ir.actions
+        for parameter in action.parameters
+    ):
+        counted.append("messages")
+    found = ["cluster size"] * bool(voters) + ["log length"] * bool(logs)
+    if counted:
+        found.append(
+            "number of "
+            f"{' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}"
+        )
+    if not found:
+        return "all reachable states"
+    return f"any {(' and ' if len(found) == 2 else ', ').join(found)}"
+
+
+def assumptions(protocol: type[Protocol]) -> list[str]:
+    """The axioms of a proof."""
+    ordered = [s.name for s in protocol.ir.sorts if s.ordered]
+    orders = (
+        [
+            f"{' and '.join(ordered)} {'are' if ordered[1:] else 'is'} totally ordered, "
+            "with a least element"
+        ]
+        if ordered
+        else []
+    )
+    # The quorums of configurations are proved to intersect. This leaves the system of `--quorums`.
+    which = "fixed quorums" if protocol.ir.counting_facts else "quorums"
+    quorums = quorum_axioms(protocol.ir, which)
+    stated = getattr(protocol, "rests_on", ())
+    return [*quorums, *orders, *(stated if isinstance(stated, tuple) else ())]
