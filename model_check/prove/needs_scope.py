@@ -56,6 +56,16 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
     This is so if its state holds maps that have no unbounded form, or if the steps or properties to
     be proved count something.
     """
+    _refuse_maps(protocol)
+    _refuse_tables(protocol)
+    proved = (p.body for p in protocol.safety_properties)
+    mapped = (value for r in protocol.refinements for _, value in r.assignments)
+    nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
+    _refuse_refinements(protocol)
+    _refuse_counting(nodes)
+
+
+def _refuse_maps(protocol: ir.ProtocolIR) -> None:
     for variable in protocol.variables:
         if variable.channels:
             _refuse("`Channels`", variable.place)
@@ -66,10 +76,9 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
     for binder in protocol.init.parameters:
         if any(isinstance(part, MapType) for part in closure([binder.type])[:-1]):
             _refuse("a map inside another type", protocol.init.place)
-    _refuse_tables(protocol)
-    proved = (p.body for p in protocol.safety_properties)
-    mapped = (value for r in protocol.refinements for _, value in r.assignments)
-    nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
+
+
+def _refuse_refinements(protocol: ir.ProtocolIR) -> None:
     for mapping in protocol.refinements:
         target: ir.ProtocolIR = vars(mapping.target)["ir"]
         calls = (
@@ -86,6 +95,9 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
                 "the refinement of a protocol whose `init` takes a map or a record", mapping.place
             )
         _refuse_tables(target)
+
+
+def _refuse_counting(nodes: list[object]) -> None:
     for node in nodes:
         if isinstance(node, ir.Expr) and any(map(_is_over_subsets, ir.children(node))):
             _refuse("`subsets`", node.place)

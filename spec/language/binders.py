@@ -104,34 +104,8 @@ class Binders(Comparisons):
                     "go through a set of them: `for m in self.sent`",
                 )
             return ir.SortDomain(type_), type_
-        if isinstance(node, ast.Call):
-            if self._global(node.func) is values.quorums:
-                if len(node.args) != 1 or node.keywords:
-                    self.source.error(node, "`quorums` takes one sort", "write quorums(Node)")
-                quorums = self.definitions.quorums.domain(self.source, node.args[0])
-                return quorums, SetType(quorums.sort)
-            if self._global(node.func) is values.subsets:
-                if len(node.args) != 1 or node.keywords:
-                    self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")
-                of = read_type(self.source, node.args[0])
-                if not isinstance(of, SortType):
-                    self.source.error(
-                        node,
-                        f"`{of}` is not a sort",
-                        "write subsets(Node), and filter them: "
-                        "`for q in subsets(Node) if q <= self.members`",
-                    )
-                return ir.SubsetDomain(of), SetType(of)
-            if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":
-                sequence = self.value(node.func.value)
-                if isinstance(sequence.type, (SeqType, WindowType)):
-                    return ir.IndexDomain(sequence), sequence.type.index
-            if isinstance(node.func, ast.Name) and node.func.id == "range":
-                self.source.error(
-                    node,
-                    "a spec cannot use `range`",
-                    "go through an ordered sort, with a condition: `for i in Index if i <= last`",
-                )
+        if isinstance(node, ast.Call) and (called := self._called_domain(node)):
+            return called
         if isinstance(node, ast.Subscript) and self._global(node.value) is frozenset:
             self.source.error(
                 node,
@@ -148,6 +122,37 @@ class Binders(Comparisons):
             f"`for` cannot go through `{ast.unparse(node)}` of type {members.type}",
             "use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
         )
+
+    def _called_domain(self, node: ast.Call) -> tuple[ir.Domain, Type] | None:
+        """The domain of `quorums`, `subsets` or `indices`. None for another call."""
+        if self._global(node.func) is values.quorums:
+            if len(node.args) != 1 or node.keywords:
+                self.source.error(node, "`quorums` takes one sort", "write quorums(Node)")
+            quorums = self.definitions.quorums.domain(self.source, node.args[0])
+            return quorums, SetType(quorums.sort)
+        if self._global(node.func) is values.subsets:
+            if len(node.args) != 1 or node.keywords:
+                self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")
+            of = read_type(self.source, node.args[0])
+            if not isinstance(of, SortType):
+                self.source.error(
+                    node,
+                    f"`{of}` is not a sort",
+                    "write subsets(Node), and filter them: "
+                    "`for q in subsets(Node) if q <= self.members`",
+                )
+            return ir.SubsetDomain(of), SetType(of)
+        if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":
+            sequence = self.value(node.func.value)
+            if isinstance(sequence.type, (SeqType, WindowType)):
+                return ir.IndexDomain(sequence), sequence.type.index
+        if isinstance(node.func, ast.Name) and node.func.id == "range":
+            self.source.error(
+                node,
+                "a spec cannot use `range`",
+                "go through an ordered sort, with a condition: `for i in Index if i <= last`",
+            )
+        return None
 
 
 def _asks_for_indices(node: ast.expr) -> bool:

@@ -6,7 +6,7 @@ import ast
 import inspect
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from types import FunctionType
 
 from spec.language import ir
@@ -334,35 +334,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
             )
         init = parse_action(definitions, definitions.methods["init"])
         _check_init(definitions, init)
-    actions, properties, refinements = [], [], []
-    lane: tuple[str, SortType] | None = None
-    dropped = dropped_actions(cls, definitions.methods)
-    dropped += dropped_refinements(cls, definitions.methods)
-    for name, method in definitions.methods.items():
-        if name in dropped:
-            continue
-        with definitions.noting():
-            match method.kind:
-                case kind if name in _names_in(cls, "dropped_lemmas"):
-                    if kind != "lemma":
-                        raise method.place.error(
-                            f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`"
-                        )
-                case "action":
-                    actions.append(definitions.action(method))
-                case "lane":
-                    lane = name, _lane_sort(method.source, method.tree)
-                case "refines":
-                    refinements.append(parse_refinement(definitions, method))
-                case kind if kind in ir.TEMPORAL:
-                    properties.append(parse_temporal(definitions, method))
-                case kind if kind in PROPERTY_KINDS:
-                    properties.append(parse_property(definitions, method))
-                case "progress":
-                    theorem = parse_temporal(definitions, method)
-                    definitions.theorems.append(theorem)
-                case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
-                    definitions.method(method.source, method.tree, name)
+    marked = _parse_marked(cls, definitions)
     if definitions.errors:
         raise SpecError.of(definitions.errors)
     if not definitions.variables:
@@ -371,7 +343,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
             f"{cls.__name__} has no variables",
             "declare one in the class body: `leader: Option[Node]`",
         )
-    if not actions:
+    if not marked.actions:
         source.error(tree, f"{cls.__name__} has no actions", "add a method marked @action")
     variables = tuple(definitions.variables.values())
     for rule, words in definitions.rules_of_parts.items():
@@ -389,17 +361,60 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         ),
         counting_facts=tuple(_fact(definitions, name) for name in _names_in(cls, "counting_facts")),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
-        actions=tuple(actions),
-        properties=tuple(properties),
-        refinements=tuple(refinements),
+        actions=tuple(marked.actions),
+        properties=tuple(marked.properties),
+        refinements=tuple(marked.refinements),
         rules=tuple(definitions.rules.items()),
         named_elements=tuple(definitions.named_elements),
         tables=tuple(definitions.tables),
         quorum_kinds=tuple(definitions.quorums.kinds.values()),
         meetings=definitions.quorums.meetings,
-        lane=lane,
+        lane=marked.lane,
         place=source.place(tree),
     )
+
+
+@dataclass
+class _Marked:
+    """What the methods with a decorator add to a protocol."""
+
+    actions: list[ir.Action] = field(default_factory=list)
+    properties: list[ir.Property] = field(default_factory=list)
+    refinements: list[ir.Refinement] = field(default_factory=list)
+    lane: tuple[str, SortType] | None = None
+
+
+def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
+    """Parse each method as its decorator says. Errors are noted in `definitions`."""
+    marked = _Marked()
+    dropped = dropped_actions(cls, definitions.methods)
+    dropped += dropped_refinements(cls, definitions.methods)
+    for name, method in definitions.methods.items():
+        if name in dropped:
+            continue
+        with definitions.noting():
+            match method.kind:
+                case kind if name in _names_in(cls, "dropped_lemmas"):
+                    if kind != "lemma":
+                        raise method.place.error(
+                            f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`"
+                        )
+                case "action":
+                    marked.actions.append(definitions.action(method))
+                case "lane":
+                    marked.lane = name, _lane_sort(method.source, method.tree)
+                case "refines":
+                    marked.refinements.append(parse_refinement(definitions, method))
+                case kind if kind in ir.TEMPORAL:
+                    marked.properties.append(parse_temporal(definitions, method))
+                case kind if kind in PROPERTY_KINDS:
+                    marked.properties.append(parse_property(definitions, method))
+                case "progress":
+                    theorem = parse_temporal(definitions, method)
+                    definitions.theorems.append(theorem)
+                case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
+                    definitions.method(method.source, method.tree, name)
+    return marked
 
 
 def _names_in(cls: type, attribute: str) -> tuple[str, ...]:

@@ -407,28 +407,33 @@ class Explorer(Engine):
             if done < bounds[w + 1]:
                 break
         if self.workers > 1:
-            table.room_for(self._most_found(), self.side_by_side)
-
-            def claim(shard: int) -> None:
-                mine = self.buffers[shard]
-                for b in used:
-                    count = int(b.notes[kernel.FOUND])
-                    self.code.claim(
-                        b.found_print,
-                        b.accepted,
-                        count,
-                        table.prints,
-                        shard,
-                        table.shards,
-                        table.shard_size,
-                        mine.own,
-                        mine.own_print,
-                        mine.notes,
-                    )
-
-            self.side_by_side(claim)
+            self._claim(used)
         self._absorb(used, bounds, chunk, done)
         return done
+
+    def _claim(self, used: list[Buffers]) -> None:
+        """Phase 2: each worker enters the found states of its own shard into the table."""
+        table = self.table
+        table.room_for(self._most_found(), self.side_by_side)
+
+        def claim(shard: int) -> None:
+            mine = self.buffers[shard]
+            for b in used:
+                count = int(b.notes[kernel.FOUND])
+                self.code.claim(
+                    b.found_print,
+                    b.accepted,
+                    count,
+                    table.prints,
+                    shard,
+                    table.shards,
+                    table.shard_size,
+                    mine.own,
+                    mine.own_print,
+                    mine.notes,
+                )
+
+        self.side_by_side(claim)
 
     def _absorb(self, used: list[Buffers], bounds: Words, chunk: Chunk, done: int) -> None:
         children = [
