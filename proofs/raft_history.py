@@ -119,7 +119,7 @@ class RaftHistory(Raft):
 
         A member still can while it is not in a later term.
 
-        An entry is choosable if this holds for its term, its index and some quorum. Its leader may
+        An entry is choosable if some quorum passes this test for its term and index. Its leader may
         then still commit it, even after a later leader was elected. So the proof of
         `leader_completeness` shows that all later leaders have every choosable entry. In Figure 8,
         a majority stores an entry only in a later term, so that entry is not choosable.
