@@ -58,6 +58,8 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
         kinds = virtual_run.KINDS
     names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
+        if name not in kinds and name in virtual_run.KINDS and kinds is _KINDS:
+            raise click.BadParameter(f"the fault `{name}` needs --virtual", ctx, param)
         if name not in kinds:
             raise click.BadParameter(
                 f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}",

@@ -174,6 +174,7 @@ def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
         ("raft --virtual --seconds 3", "--seconds does not go with --virtual"),
         ("raft --virtual --nodes 10", "at most 9"),
         ("raft --virtual --faults drift", "unknown kind of fault"),
+        ("raft --faults cancel", "`cancel` needs --virtual"),
     ],
 )
 def test_wrong_options_are_refused(capsys, words, message):
