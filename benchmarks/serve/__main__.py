@@ -61,7 +61,7 @@ class Effort:
     keys: int
 
 
-FULL = Effort(rounds=7, calls=1000, kills=21, keys=1_000_000)
+FULL = Effort(rounds=7, calls=1000, kills=11, keys=1_000_000)
 QUICK = Effort(rounds=1, calls=50, kills=1, keys=2000)
 
 
