@@ -275,8 +275,8 @@ def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     if not tree.decorator_list:
         return
     last = tree.decorator_list[-1]
-    written = text.source.original_name(last)
-    if written in MARKED_HELPERS and isinstance(vars(text.cls).get(tree.name), Mark):
+    is_bare = isinstance(vars(text.cls).get(tree.name), Mark)
+    if is_bare and (written := text.source.original_name(last)) in MARKED_HELPERS:
         needed = "action" if written == "steps_of" else "theorem"
         text.source.error(last, f"`@{written}` names no {needed}", f"write @{written}({needed})")
     known = (
