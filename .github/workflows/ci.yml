@@ -11,7 +11,7 @@ jobs:
           python-version: "3.11"
       - run: sudo --preserve-env=PATH .ci/run
   # The newest Python has other stubs, and gets newer packages.
-  types:
+  newest-python:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
@@ -22,3 +22,4 @@ jobs:
           check-latest: true
       - run: pip install -e '.[test]'
       - run: mypy --strict
+      - run: ionian check docs/lock_service.py

@@ -6,7 +6,6 @@ import ast
 import functools
 import importlib.util
 import sys
-import sysconfig
 import warnings
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -18,6 +17,8 @@ from typing import Any
 from spec.language.errors import SpecError, short_path
 from spec.language.source import first_line, read_text, top_level, tree_of_text
 
+# `sysconfig` would import a module to say this, and `is_library` is asked within imports.
+_STANDARD_LIBRARY = str(Path(functools.__file__).parent)
 _IONIAN = Path(__file__).resolve().parents[3]
 
 
@@ -59,12 +60,7 @@ def is_library(file: str) -> bool:
     if "site-packages" in path.parts or "dist-packages" in path.parts:
         return True
     own = [str(_IONIAN / folder) for folder in ("spec/language", "model_check", "ionian")]
-    return any(path.is_relative_to(folder) for folder in (_standard_library(), *own))
-
-
-@functools.cache
-def _standard_library() -> str:
-    return sysconfig.get_path("stdlib")
+    return any(path.is_relative_to(folder) for folder in (_STANDARD_LIBRARY, *own))
 
 
 def refuse_stale_bytecode(names: dict[str, Any]) -> None:

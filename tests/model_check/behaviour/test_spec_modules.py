@@ -5,12 +5,14 @@ from __future__ import annotations
 import importlib
 import os
 import py_compile
+import subprocess
 import sys
 
 import pytest
 
 from ionian import SpecError, check, refine
 from ionian.cli.watch import _texts
+from model_check.behaviour import spec_modules
 from model_check.behaviour.specs import file_of, find_protocol
 from model_check.explore.refine import mapping_to
 from model_check.infer.candidates.sifting import with_templates
@@ -139,3 +141,17 @@ def test_a_shipped_spec_by_its_path_is_the_target_of_a_mapping():
     tree_of_text.cache_clear()  # as after many other specs
     by_path = find_protocol(str(file_of("consensus")))
     assert mapping_to(find_protocol("voting"), by_path).target is find_protocol("consensus")
+
+
+def test_the_first_spec_of_a_process_may_import_from_the_standard_library(tmp_path):
+    """The finder is asked about that module, and must not import anything to answer."""
+    file = tmp_path / "colours.py"
+    file.write_text("import colorsys\n", encoding="utf-8")
+    program = (
+        f"import importlib, pathlib, sys, {spec_modules.__name__} as modules\n"
+        "importlib.invalidate_caches()\n"  # later Pythons import modules for this
+        "before = set(sys.modules)\n"
+        "own = modules.import_file(pathlib.Path(sys.argv[1]))\n"
+        "print(*(name for name in sys.modules.keys() - before if sys.modules[name] is not own))"
+    )
+    assert subprocess.check_output([sys.executable, "-c", program, file], text=True) == "colorsys\n"
