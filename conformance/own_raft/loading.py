@@ -33,6 +33,8 @@ def load(reference: str) -> MakeNode:
     if reference in _given:
         return _given[reference]
     place, _, name = reference.rpartition(":")
+    if not place:
+        raise IonianError(f"`{reference}` names no file; write path/to/file.py:{name}")
     module = _load_file(Path(place).resolve()) if place.endswith(".py") else _load_module(place)
     make_node = getattr(module, name, None)
     if not callable(make_node):

@@ -85,6 +85,7 @@ def _try_a_node(make_node: str) -> None:
         place, _, what = described(error).partition(": ")
         if place.startswith("conformance/"):
             place = f"{make_node} is called with (name, nodes, disk)"
+            what += "; name an adapter, such as `--skeleton` writes"
         raise IonianError(f"{place}: {what}") from None
 
 

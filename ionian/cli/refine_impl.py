@@ -55,6 +55,8 @@ class _Name(click.Choice[str]):
 
     def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
         """Accept either."""
+        if value.endswith(".py"):
+            self.fail(f"also name the class of your node, as in {value}:Node", param, ctx)
         return value if ":" in value else super().convert(value, param, ctx)
 
 

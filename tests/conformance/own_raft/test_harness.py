@@ -230,3 +230,12 @@ def test_a_skeleton_is_short_and_overwrites_nothing(tmp_path, capsys):
     assert len(re.findall(r"^ *\w", text, re.MULTILINE)) <= 20
     assert run(command) == 2
     assert "File exists; name a new file" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("name", "fix"),
+    [("a.py", "a.py:Node"), (":Node", "file.py:Node"), ("asyncio_raft:Server", "--skeleton")],
+)
+def test_a_name_that_is_no_adapter_gets_a_fix(name, fix, capsys):
+    assert run(["refine", "impl", name]) == 2
+    assert fix in capsys.readouterr().err
