@@ -25,6 +25,8 @@ from spec.language.errors import short_path
 
 _PAUSE = 0.1
 """The seconds between two looks at the files."""
+_PAUSE_FOR_A_FOLDER = 0.5
+"""A look at a hundred files takes milliseconds, and the command may wait all day."""
 
 
 class WatchableCommand(SpecCommand):
@@ -58,17 +60,23 @@ def watch(file: Path, arguments: list[str]) -> int:
 def watch_folder(folder: Path, arguments: list[str]) -> int:
     """The same for all Python files in a folder."""
 
-    def texts() -> dict[Path, str]:
+    def stamps() -> dict[Path, str]:
         found = {}
         for path in folder.rglob("*.py"):
             with suppress(OSError):
-                found[path] = path.read_text(encoding="utf-8", errors="replace")
+                status = path.stat()
+                found[path] = f"{status.st_mtime_ns} {status.st_size}"
         return found
 
-    return _repeat(texts, arguments, f"{folder.name}/")
+    return _repeat(stamps, arguments, f"{folder.name}/", _PAUSE_FOR_A_FOLDER)
 
 
-def _repeat(read: Callable[[], dict[Path, str]], arguments: list[str], title: str = "") -> int:
+def _repeat(
+    read: Callable[[], dict[Path, str]],
+    arguments: list[str],
+    title: str = "",
+    pause: float = _PAUSE,
+) -> int:
     status = EXIT_STATUS["inconclusive"]
     with suppress(KeyboardInterrupt):
         while True:
@@ -95,7 +103,7 @@ def _repeat(read: Callable[[], dict[Path, str]], arguments: list[str], title: st
                         if run.returncode is None and (ended := run.poll()) is not None:
                             status = ended
                             click.secho(f"watching {names}; Ctrl-C stops\n", dim=True, err=True)
-                        time.sleep(_PAUSE)
+                        time.sleep(pause)
                 finally:
                     run.terminate()
                     run.wait()

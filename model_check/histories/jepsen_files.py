@@ -65,23 +65,32 @@ def logged_events(file: InputFile) -> Iterator[Event]:
 
     A line may have any prefix, and an error at its end.
     """
-    has_any = False
+    latest: dict[object, Edn] = {}
     for line, text in file:
         text = _COLOUR.sub("", text)
         try:
             event = _logged_event(line, text)
         except BadLine:
-            if not (has_any and line == file.unended and _lacks_only_its_end(text)):
+            if not (latest and line == file.unended and _lacks_only_its_end(text)):
                 raise
             file.cut_off = line
             continue
         if event is None:
             file.skip(line)
+        elif line == file.unended and _repeats_only_a_part(event, latest.get(event.process)):
+            file.cut_off = line
         else:
-            has_any = True
+            latest[event.process] = event.value
             if line == file.unended and _ends_within_its_value(text, event.value):
                 file.may_be_cut_off = line
             yield event
+
+
+def _repeats_only_a_part(event: Event, invoked: Edn) -> bool:
+    """Whether a write of a number ends with only its first digits, as 1 for 12."""
+    if (event.type, event.function) != ("ok", "write") or type(event.value) is not int:
+        return False
+    return invoked != event.value and repr(invoked).startswith(repr(event.value))
 
 
 def _ends_within_its_value(text: str, value: Edn) -> bool:

@@ -94,7 +94,7 @@ def test_watch_answers_each_save(repository):
             repository.edit(PROPOSER, "# a comment", "(")
             assert f"error: {PROPOSER}" in answer()
         finally:
-            p.send_signal(signal.SIGINT)
+            p.terminate()  # a shell's background job ignores SIGINT
     assert p.returncode == 2
 
 

@@ -224,6 +224,12 @@ def test_a_number_at_the_very_end_may_be_cut_off(value, tmp_path):
     assert linearize(tmp_path, WRITTEN + f"0 :ok :read {value}\n").status == 1
 
 
+def test_the_response_to_a_write_may_be_cut_within_its_number(tmp_path):
+    begun = WRITTEN + "0 :ok :read 12\n0 :invoke :write 34\n0 :ok :write "
+    assert "line 6 is cut off" in linearize(tmp_path, begun + "3").said
+    assert {linearize(tmp_path, begun + end).status for end in ("3\n", "4")} == {2}
+
+
 def test_a_violation_before_a_cut_number_stands(tmp_path):
     twice = WRITTEN + "0 :ok :read 1\n0 :invoke :read nil\n0 :ok :read 1"
     assert linearize(tmp_path, twice).status == 1
