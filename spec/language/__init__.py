@@ -37,6 +37,7 @@ Also in this folder:
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
+- `local_names.py`: parses the statements that set local names.
 - `inherited.py`: finds the method that `super()` calls. `results.py` takes its result apart.
 - `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
   `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.

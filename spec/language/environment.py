@@ -35,6 +35,10 @@ class Environment:
         self.locals: dict[str, tuple[str, Type]] = {}
         self.known: Known = frozenset()
         self.taken: set[str] = set()
+        self.plain_sets: set[str] = set()
+        """The unique forms of the names that hold one of Python's mutable sets."""
+        self.assigned: set[str] = set()
+        """The names that an assignment has set so far, even if their block has ended."""
         self.entries: dict[str, ir.Expr] = {}
         """`for x in sequence` binds a position. This is the entry that x stands for, by the unique
         form of x.

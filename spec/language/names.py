@@ -68,6 +68,13 @@ class Names(Operators):
                 "a function outside the class has no `self`",
                 "write it as a method of the protocol",
             )
+        if any(self._global(node) is owner for owner in self.definitions.members.owners):
+            instead = "write self.name for a member, or super().name(...) for an inherited method"
+            self.source.error(node, f"`{node.id}` is a class, not a state", instead)
+        if node.id in self.env.assigned:
+            found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
+            instead = "set it above, or in each branch of an `if` that only sets names"
+            self.source.error(node, found, instead)
         instead = nearest_or(
             node.id,
             (*self.env.locals, *self.env.states),

@@ -10,12 +10,11 @@ from typing import NoReturn
 from spec.language import ir, values
 from spec.language.arithmetic import SET_OPERATORS
 from spec.language.checks import accesses, order_dependent
-from spec.language.choices import enabled
 from spec.language.errors import SpecError, nearest_or
-from spec.language.expressions import ExpressionParser
 from spec.language.inherited import inherited_method
 from spec.language.live.functions import Definition, name_after_super
 from spec.language.live.marks import MARKED_HELPERS
+from spec.language.local_names import LocalNames, names_set_by
 from spec.language.narrowing import Known, after, shown, unless_read
 from spec.language.operators import REFERENCE, map_form
 from spec.language.results import PAIRS, side_of, variable_of
@@ -24,7 +23,6 @@ from spec.language.source import without_docstring
 from spec.language.types import (
     BOOL,
     MapType,
-    NoneType,
     OptionType,
     RecordType,
     SeqType,
@@ -34,10 +32,8 @@ from spec.language.types import (
     is_ordered,
 )
 
-_CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
-
-class BodyParser(ExpressionParser):
+class BodyParser(LocalNames):
     """Turns the statements of one definition into IR."""
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
@@ -98,8 +94,8 @@ class BodyParser(ExpressionParser):
                 return self._send_or_receive(node, call)
             case ast.Expr(value=ast.Call() as call):
                 return [self._call_statement(call)]
-            case ast.Assign(targets=[ast.Name(id=name)], value=value):
-                return [self._let(node, name, self.kept(value))]
+            case ast.Assign() | ast.If() if names_set_by(node):
+                return [*self.lets(node)]
             case ast.Assign(targets=[target], value=value):
                 return [self._store(target, value)]
             case ast.AugAssign():
@@ -270,7 +266,7 @@ class BodyParser(ExpressionParser):
                     self.source.error(given, f"`{text}` is not a state", "pass `after`")
                 env.states[name] = self.env.states[text]
                 continue
-            if text == name and name in self.env.locals:
+            if text == name and name in self.env.locals and not self._changeable(given):
                 env.locals[name] = self.env.locals[name]
                 continue
             annotation = annotation_of(method.source, parameter)
@@ -322,35 +318,6 @@ class BodyParser(ExpressionParser):
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
         return ir.Require(
             condition=self.condition(call.args[0]), rule=name, place=self.source.place(call)
-        )
-
-    def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Statement:
-        if name in self.env.locals:
-            self.source.error(
-                node, f"`{name}` already has a value, which cannot change", "choose another name"
-            )
-        # A script may define any name below the class.
-        in_file = name in self.source.names and "__reading__" not in vars(
-            self.definitions.members.cls
-        )
-        # `from ionian import *` must not take this name from a spec that has used it before.
-        in_file = in_file and self.source.names[name] is not enabled
-        if name in self.env.states or in_file or name in _CALLED_BY_NAME:
-            self.source.error(
-                node,
-                f"`{name}` already means something else in this file or in Python",
-                "choose another name",
-            )
-        if isinstance(value.type, NoneType) or (
-            isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)
-        ):
-            self.source.error(
-                node,
-                f"the type of `{name}` is unknown here",
-                f"write `{ast.unparse(node).partition(' = ')[2]}` directly where you need it",
-            )
-        return ir.Let(
-            name=self.env.bind(name, value.type), value=value, place=self.source.place(node)
         )
 
     def _target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
@@ -561,10 +528,10 @@ class BodyParser(ExpressionParser):
                         rest[0], "this line comes after `return` and never runs", "remove it"
                     )
                 return self.condition(value) if is_tested else self.kept(value, expected)
-            case ast.Assign(targets=[ast.Name()]):
+            case ast.Assign() | ast.If() if names_set_by(node):
                 named = self.statements([node])
                 body = self.value_body(rest, expected, whole, is_tested)
-                for let in named:
+                for let in reversed(named):
                     assert isinstance(let, ir.Let)
                     body = ir.LetIn(
                         type=body.type, name=let.name, value=let.value, body=body, place=let.place

@@ -411,17 +411,17 @@ STATEMENTS = [
     ("self.votes = «set()", "a spec cannot call `set`; write Set() or Set({a, b})"),
     ("self.votes = «dict()", "a spec cannot call `dict`; write Map({k: value for k in Node})"),
     ("self.votes = «{n}", BARE),
-    ("x = «{n}", BARE),
+    ("x = {n}\ny = x | self.votes\nself.votes = «y", BARE.replace("{n}", "y")),
     (
         "self.votes = «{n} | self.votes",
         "`{n} | self.votes` is a plain Python set, which can change later; write Set({n} | self.votes)",
     ),
     (
-        "x = «{n} if self.flag else self.votes",
+        "self.votes = «{n} if self.flag else self.votes",
         "`{n} if self.flag else self.votes` is a plain Python set, which can change later; write Set({n} if self.flag else self.votes)",
     ),
     (
-        "x = «{k for k in Node}",
+        "self.votes = «{k for k in Node}",
         "`{k for k in Node}` is a plain Python set, which can change later; write Set({k for k in Node})",
     ),
     ("self.flag = group(«{n})", BARE),
@@ -527,7 +527,7 @@ STATEMENTS = [
     ("x = n\n«x = n", "`x` already has a value, which cannot change; choose another name"),
     (
         "if self.flag:\n    x = n\nself.leader = «x",
-        "unknown name `x`; use a parameter, a local name, or a variable: self.x",
+        "`x` is valid only within the `if` or `for` that sets it; set it above, or in each branch of an `if` that only sets names",
     ),
     ("«x = Set()", "the type of `x` is unknown here; write `Set()` directly where you need it"),
     (
