@@ -33,6 +33,7 @@ from model_check.behaviour.trace import Origin, Trace
 from spec.language import Protocol, State, Step, ir
 from spec.language.errors import HistoryOverflow
 from spec.language.live.reading import reading_of
+from spec.language.local_names import names_set_by
 from spec.language.protocol import Overgrown
 
 
@@ -238,6 +239,17 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
                     ),
                 ]
                 if not places.isdisjoint(map(method.source.place, starts)):
-                    block[i] = ast.Pass()
+                    block[i] = _stand_in(statement)
+        # An argument of an inherited action is a statement of the IR.
+        for call in (node for node in ast.walk(tree) if isinstance(node, ast.Call)):
+            for i, argument in enumerate(call.args):
+                if method.source.place(argument) in places:
+                    call.args[i] = ast.Constant(None)
         setattr(made, method.tree.name, method.compiled(tree, made))
     return made
+
+
+def _stand_in(removed: ast.stmt) -> ast.stmt:
+    """A statement without effect. It keeps the local names, which `super()` may still be given."""
+    targets: list[ast.expr] = [ast.Name(name, ast.Store()) for name in names_set_by(removed)]
+    return ast.Assign(targets, ast.Constant(None)) if targets else ast.Pass()

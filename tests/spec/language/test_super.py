@@ -202,3 +202,27 @@ def test_a_whole_mapping(load_spec):
     assert spec.Other.ir.refinements[0].assignments == spec.Paxos.ir.refinements[0].assignments
     with pytest.raises(SpecError, match="Voting has no variable `vote`"):
         load_spec(MAPPED.replace("BODY", SILENT.replace("VOTES", "old.vote")))
+
+
+@pytest.mark.parametrize(
+    "body", ["super().note(self.ever | self.awake)", "s = self.ever; super().note(s)"]
+)
+def test_ignored_history_may_be_an_argument(body, load_spec):
+    text = f"""
+class Noting(Base):
+    @action
+    def note(self, s: Set[Node]) -> None:
+        self.ever = s
+        self.awake = Set(Node)
+
+class Passing(Noting, variant=True):
+    def note(self) -> None: {body}
+"""
+    result = check(load_spec(BASE + text).Passing, engine="interpreter")
+    assert (result.ignored, len(result.trace.steps)) == (("ever",), 1)
+
+
+def test_a_call_through_the_class_points_to_super(load_spec):
+    text = "class Old(Base, variant=True):\n    def call(self, n: Node): Base.call(self, n)"
+    with pytest.raises(SpecError, match=r"`Base` is a class.*super\(\)"):
+        load_spec(BASE + text)
