@@ -55,15 +55,13 @@ def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Cav
 
 def _climbed_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
     """The sorts whose order matters, and of which a step may store an ever higher argument."""
-    compared = {action.name: _compared_by_order(action) for action in spec.actions}
-    anywhere = set[Type]().union(*compared.values())
+    compared = set[Type]().union(*map(_compared_by_order, spec.actions))
     for action in spec.actions:
         written = [v for v in map(spec.variable, ir.written(action)) if v.kind != "history"]
-        values = anywhere.intersection(closure(v.value_type for v in written))
-        # A key mostly names the node that acts, unless this very step asks for its order.
-        keys = compared[action.name].intersection(key for v in written for key in v.keys)
+        # A key counts, too: nothing tells `started[ballot]` from `started[node]`.
+        stored = closure(type_ for v in written for type_ in (v.value_type, *v.keys))
         free = (b.type for b in action.parameters if not _has_upper_bound(action, b))
-        yield from (sort for sort in free if is_ordered(sort) and sort in values | keys)
+        yield from compared.intersection(stored, filter(is_ordered, free))
 
 
 def _has_upper_bound(action: ir.Action, argument: ir.Binder) -> bool:
@@ -87,6 +85,8 @@ def _compared_by_order(action: ir.Action) -> set[Type]:
     own = {binder.name for binder in action.parameters}
     compared: set[Type] = set()
     for test in ir.walk(action):
+        if isinstance(test, ir.Extremum | ir.ExtremumOver):
+            compared |= {part.type for part in ir.walk(test) if isinstance(part, ir.Expr)}
         if isinstance(test, ir.Compare):
             parts = [part for part in ir.walk(test) if isinstance(part, ir.Expr)]
             adds = any(ir.is_sum(part) or isinstance(part, ir.Arithmetic) for part in parts)

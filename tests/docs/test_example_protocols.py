@@ -25,7 +25,7 @@ REMOVALS = [
     for removal in re.findall(r'"(.*?)": `(\w+)`', rules)
 ]
 SPECS = sorted(set(FOLDER.glob("*.py")) - set(FOLDER.glob("*_proof.py")))
-CHOOSING = ("lamport_mutex.py", "paxos_commit.py", "snapshot.py")
+CHOOSING = ("lamport_mutex.py", "paxos_commit.py", "register.py")
 """These compare a chosen element with their state, so a larger scope may have longer runs."""
 QUICK = 500
 """Up to so many states, an example belongs to the default tests."""

@@ -216,6 +216,10 @@ def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, change
         ("self.delay = d", "require(self.delay > 0)", True),
         ("require(d < self.delay); self.delay = d", "pass", False),
         ("require(d > self.delay)", "pass", False),
+        ("self.delay = max(self.delay, d)", "pass", True),
+        ("self.tried[d] = True", "self.delay = max(d for d in Delay if self.tried[d])", True),
+        ("self.tried[d] = True", "require(all(d < 2 for d in Delay if self.tried[d]))", True),
+        ("self.tried[d] = True", "require(self.tried[self.delay])", False),
     ],
 )
 def test_only_a_free_choice_that_is_stored_may_climb(step, other, is_named, load_spec):
@@ -224,7 +228,8 @@ from ionian import *
 class Delay(Ordered): pass
 class P(Protocol):
     delay: Delay
-    def init(self) -> None: self.delay = Delay(0)
+    tried: Map[Delay, bool]
+    def init(self) -> None: self.delay = Delay(0); self.tried = Map({{d: False for d in Delay}})
     @action
     def choose(self, d: Delay) -> None: {step}
     @action
