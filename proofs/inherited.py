@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from model_check.behaviour.progress import announce
 from model_check.behaviour.specs import find_protocol
 from model_check.behaviour.trace import Trace, spec_reference
 from model_check.prove.inheritance import Inheritance
@@ -22,7 +23,7 @@ from model_check.prove.sort_order import default_order
 from model_check.prove.switched_off import provable_part
 from model_check.study.dominoes import Dominoes, dominoes
 from proofs import SHIPPED, shipped_proof
-from spec.language import Protocol, SpecError
+from spec.language import Protocol, SpecError, ir
 from spec.language.errors import is_shipped
 from spec.language.live.marks import is_generated
 from spec.language.live.reading import reading_of
@@ -40,6 +41,7 @@ def prove_with_inherited(load: Load, **options: Any) -> Proof:
     try:
         check_provable(provable_part(partial(with_inherited, load)))
     except SpecError as error:
+        announce(f"the lemmas of {name} are not tried: {error}")
         return replace(prove(load, **options), inherited=replace(inherited, obstacle=str(error)))
     proof = replace(prove(partial(with_inherited, load), **options), inherited=inherited)
     if not proof.open or proof.stopped or proof.verdict == "violated" or proof.selection.actions:
@@ -115,6 +117,7 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
         # The class replaces an action to which the proof adds history. So the proof must call it.
         joined = joined_class(spec, (proof, spec), settings)
     _refuse_changes(spec, joined)
+    _refuse_idle_quorums(spec.ir, joined.ir)
     known = {claim.name for claim in joined.ir.properties}
     if lost := set(proof.theorems) & set(joined.theorems) - known:
         joined.theorems = tuple(name for name in joined.theorems if name not in lost)
@@ -183,3 +186,17 @@ def _refuse_changes(spec: type[Protocol], joined: type[Protocol]) -> None:
     for claim in spec.ir.safety_properties:
         if claim not in joined.ir.properties:
             raise claim.place.error(f"the proof has its own `{claim.name}`; rename yours")
+
+
+def _refuse_idle_quorums(own: ir.ProtocolIR, joined: ir.ProtocolIR) -> None:
+    """Lemmas about quorums that the variant never uses are false, and Z3 is slow to give up."""
+    if not own.quorum_kinds or any(claim.topic for claim in own.properties):
+        return
+    if _uses_plain_quorums(joined) and not _uses_plain_quorums(own):
+        found = "they speak of plain quorums, but this class uses only its own kinds"
+        raise own.place.error(f"{found}; name the kind that they mean in `default_quorums`")
+
+
+def _uses_plain_quorums(spec: ir.ProtocolIR) -> bool:
+    nodes = ir.walk_all((*spec.actions, *spec.properties))
+    return any(isinstance(node, ir.IsQuorum | ir.QuorumDomain) and not node.kind for node in nodes)

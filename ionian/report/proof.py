@@ -18,6 +18,7 @@ from model_check.behaviour.explain import shown_place
 from model_check.behaviour.trace import scope_option
 from model_check.behaviour.wording import counted, duration, number, summary_of
 from model_check.explore.cross_check import Refutation
+from model_check.explore.ladder import Ladder
 from model_check.prove.arithmetic import arithmetic_of
 from model_check.prove.definedness import DEFINED
 from model_check.prove.finite_models import SmallStep
@@ -66,7 +67,9 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     command = "" if proof.verdict == "violated" else print_open(out, proof)
     if _inherited_lemmas(proof) and proof.open and proof.verdict != "violated":
         removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
-        search = f"ionian check {_reference(proof.protocol)} --thorough{removed}"
+        own = proof.inherited.own if proof.inherited else proof.protocol
+        thorough = " --thorough" if Ladder.of(own).rungs else ""
+        search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
         command = f"to look for a run that goes wrong: {search}"
     if proof.without_lemmas and proof.open:
         command = f"to see what the lemma is for: --why {proof.without_lemmas[0]}"

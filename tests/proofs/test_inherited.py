@@ -132,6 +132,15 @@ def test_the_report_names_the_lemma_and_the_changed_step(load_spec):
     assert result.verdict == "not_proved"
     assert "phase_2b does not preserve votes_bind (changed at" in result.report
     assert result.to_json()["inherited"]["changed"] == ["phase_2b"]
+    assert "--thorough" in result.report
+
+
+@pytest.mark.long
+def test_a_variant_without_a_ladder_is_advised_a_plain_search(load_spec):
+    scope = "    default_scope = Scope(acceptor=2, ballot=2, value=2)"
+    spec = load_spec(PAXOS + FORGETS_PROMISE + scope).Mine
+    report = prove(spec, lemmas="votes_bind", actions="phase_2b", timeout=4).report
+    assert ("ionian check" in report, "--thorough" in report) == (True, False)
 
 
 @pytest.mark.long
@@ -160,3 +169,17 @@ def test_the_small_scopes_leave_out_those_with_too_many_initial_states(load_spec
 """
     scopes = small_scopes(load_spec(PAXOS + text).Mine)
     assert {each.scope.sizes["acceptor"] for each in scopes} == {1, 2, 3}
+
+
+def test_lemmas_about_quorums_that_no_step_uses_are_not_tried(load_spec):
+    text = PAXOS.replace("class Mine", "class Own(Quorum[Acceptor]): pass\nclass Mine")
+    text += """
+    def phase_2a(self, b: Ballot, v: Value, q: Own) -> None:
+        super().phase_2a(b, v, q)
+
+    def chosen_in(self, b: Ballot, v: Value) -> bool:
+        return is_quorum({a for a in Acceptor if Accepted(a, b, v) in self.accepteds}, Own)
+"""
+    with pytest.raises(SpecError, match="name the kind that they mean in `default_quorums`"):
+        with_inherited(lambda: load_spec(text).Mine)
+    assert lemmas_of(with_inherited(lambda: load_spec(f"{text}    default_quorums = Own").Mine))
