@@ -61,7 +61,7 @@ def _climbed_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
         # A key counts, too: nothing tells `started[ballot]` from `started[node]`.
         stored = closure(type_ for v in written for type_ in (v.value_type, *v.keys))
         free = (b.type for b in action.parameters if not _has_upper_bound(action, b))
-        yield from compared.intersection(stored, filter(is_ordered, free))
+        yield from (sort for sort in compared.intersection(stored, free) if is_ordered(sort))
 
 
 def _has_upper_bound(action: ir.Action, argument: ir.Binder) -> bool:
