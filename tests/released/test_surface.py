@@ -7,6 +7,7 @@ import json
 import pkgutil
 import sys
 from pathlib import Path
+from types import GenericAlias
 
 import pytest
 
@@ -41,9 +42,12 @@ PAGES = ("", "/change", "/search", "/graph", "/run.{kind}")
 
 def lost_of(name, recorded):
     try:
-        present = surface.describe(pkgutil.resolve_name(name), anywhere=True)
+        value = pkgutil.resolve_name(name)
     except (ImportError, AttributeError):
         return [name]
+    present = surface.describe(value, anywhere=True)
+    if isinstance(value, GenericAlias):  # only some releases of Python give it this signature
+        present[""] = "(*args, **kwargs)"
     return [
         f"{name} {member}{old}"
         for member, old in recorded.items()
