@@ -125,7 +125,7 @@ SCOPE = Scope(
         CHANGES,
         Limit(
             "leases",
-            "`lease_ticks` is 0. A proof of leases needs a model of clocks.",
+            "`lease_ticks` is 0. Leases are proved for `durable-raft`, and tested in the code.",
             "Raft(clock)",
         ),
         Limit(
