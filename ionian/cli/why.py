@@ -22,7 +22,7 @@ from model_check.prove.prover import Limits
 from model_check.prove.switched_off import provable_part
 from model_check.prove.why import Why, why
 from model_check.study.card import PropertyCard
-from model_check.study.definitions import defined
+from model_check.study.definitions import defined, defined_type
 from model_check.study.dominoes import most_telling
 from proofs import SHIPPED, find_proof
 from proofs.inherited import with_all_lemmas
@@ -77,7 +77,10 @@ class Explainer:
                 return self._rule(name)
             case "run":
                 return self._story(name)
-        found = defined(self.proof, name)
+            case "type":
+                found = defined_type(self.proof, name)
+            case _:
+                found = defined(self.proof, name)
         self._write(found.to_json())
         print_definition(console(), found)
         return 0

@@ -1,9 +1,11 @@
-"""A helper, a variable or an action: what it says, its text, and what uses it."""
+"""A helper, a variable, an action or a type: what it says, its text, and what uses it."""
 
 from __future__ import annotations
 
 import ast
+import inspect
 import linecache
+import re
 import textwrap
 from dataclasses import dataclass
 from typing import Any
@@ -13,6 +15,9 @@ from spec.language import Protocol, ir
 from spec.language.live.clashes import calls_super
 from spec.language.live.functions import Definition
 from spec.language.live.reading import reading_of
+from spec.language.types import EnumType, RecordType, SortType
+
+NamedType = SortType | EnumType | RecordType
 
 
 @dataclass(frozen=True)
@@ -58,6 +63,44 @@ def defined(proof: type[Protocol], name: str) -> Defined:
     sources = [*(text.source for text in texts), *(line for line in lines if f".{name}(" in line)]
     rules = [rule for _, rule in proof.ir.rules if any(f'"{rule}"' in text for text in sources)]
     return Defined(name, texts, users, rules)
+
+
+def types_of(proof: type[Protocol]) -> dict[str, NamedType]:
+    """The sorts, enumerations and records of a proof, by their names."""
+    return {found.name: found for found in reading_of(proof).types if isinstance(found, NamedType)}
+
+
+def parts_of(named: NamedType) -> tuple[str, ...]:
+    """The names of a record's fields, or of an enumeration's members."""
+    if isinstance(named, RecordType):
+        return tuple(name for name, _ in named.fields)
+    return named.members if isinstance(named, EnumType) else ()
+
+
+def defined_type(proof: type[Protocol], name: str) -> Defined:
+    """What a proof says about one of its types."""
+    named = types_of(proof)[name]
+    match named:
+        case RecordType():
+            source = "\n".join(f"{field}: {held}" for field, held in named.fields)
+        case EnumType():
+            source = ", ".join(named.members)
+        case SortType():
+            source = f"class {name}({named.cls.__bases__[0].__name__})"
+    texts = {variable.name: str(variable.type) for variable in proof.ir.variables}
+    for called, method in reading_of(proof).methods.items():
+        if method.kind == "action":
+            texts[called] = "\n".join(_text(running).source for running in _running(method))
+    users = [user for user, text in texts.items() if name in re.findall(r"\w+", text)]
+    doc = inspect.cleandoc(named.cls.__doc__ or "")
+    return Defined(name, [Text(_place_of(named.cls), doc, source)], users, [])
+
+
+def _place_of(cls: type) -> str:
+    try:
+        return shown_place(inspect.getfile(cls), inspect.getsourcelines(cls)[1])
+    except (OSError, TypeError):  # a call has made the class
+        return "a type"
 
 
 def _running(method: Definition) -> list[Definition]:

@@ -10,6 +10,7 @@ from shlex import quote
 from typing import Literal
 
 from model_check.behaviour.wording import summary_of
+from model_check.study.definitions import parts_of, types_of
 from model_check.study.record import Property
 from spec.former_names import present_name
 from spec.language import Protocol, SpecError
@@ -18,7 +19,7 @@ from spec.language.live.reading import reading_of
 from spec.language.values import rule_id
 from spec.rules import rules_of
 
-Kind = Literal["property", "lemma", "rule", "run", "action", "variable", "definition"]
+Kind = Literal["property", "lemma", "rule", "run", "action", "variable", "definition", "type"]
 _FILLERS = frozenset({"the", "property", "rule", "lemma", "invariant", "rpc", "section"})
 """Words that a reader may add, as in "the Log Matching Property"."""
 
@@ -60,12 +61,12 @@ class Names:
         return [m for m in found if m.kind == "rule" and "_" not in text] or found
 
     def find(self, text: str) -> list[Meaning]:
-        """Like `spelled`, but some words of a name, or a place in the paper, are enough.
+        """Like `spelled`, but a type, some words of a name, or a place in the paper are enough.
 
         Raises SpecError if nothing fits.
         """
         words = set(_words(text))
-        found = self.spelled(text)
+        found = self.spelled(text) or self._types(text)
         if words and not found:
             found = [m for m in self.all if words <= set(_words(m.name)) or _cites(m, text)]
         if not found:
@@ -97,8 +98,18 @@ class Names:
                 raise SpecError(f"{self.proof.ir.name} has no lemma `{text}`{nearest}") from None
             raise
 
+    def _types(self, text: str) -> list[Meaning]:
+        """The type of this name, or else those with such a field or member."""
+        types, key = types_of(self.proof), _key(text)
+        names = [name for name in types if _key(name) == key]
+        names = names or [name for name in types if key in map(_key, parts_of(types[name]))]
+        docs = {name: types[name].cls.__doc__ or "" for name in names if key}
+        return [Meaning("type", name, summary_of(doc)) for name, doc in docs.items()]
+
     def _unknown(self, text: str) -> SpecError:
         meant = {_key(words): names[0] for words, names in self._synonyms.items()}
+        # The reader sees only the name behind a synonym, so a faint likeness would mislead.
+        meant = {key: meant[key] for key in get_close_matches(_key(text), meant, cutoff=0.8)}
         meant |= {_key(meaning.name): meaning.name for meaning in self.all}
         nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]
         what = "lemma or safety property"

@@ -10,19 +10,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from model_check.study.names import Names
 from model_check.study.record import Property
 from proofs.properties import paxos, raft
 from spec.language import Protocol
 
 BY_SPEC = {"raft": raft.PROPERTIES, "paxos": paxos.PROPERTIES}
-_SYNONYMS = {"raft": raft.SYNONYMS, "paxos": paxos.SYNONYMS}
+_SYNONYMS = {
+    "raft": raft.SYNONYMS | raft.DEPLOYED_SYNONYMS,
+    "paxos": paxos.SYNONYMS,
+    "multi_paxos": paxos.SYNONYMS,
+}
 
 
 def recorded_base(proof: type[Protocol]) -> str:
     """The spec with records that a class is or extends. Empty if there is none."""
+    return _base_among(BY_SPEC, proof)
+
+
+def _base_among(specs: Iterable[str], proof: type[Protocol]) -> str:
     modules = {base.__module__ for base in proof.__mro__}
-    return next((name for name in BY_SPEC if f"spec.{name}" in modules), "")
+    return next((name for name in specs if f"spec.{name}" in modules), "")
 
 
 def records_of(proof: type[Protocol]) -> list[Property]:
@@ -33,4 +43,4 @@ def records_of(proof: type[Protocol]) -> list[Property]:
 
 def names_of(proof: type[Protocol]) -> Names:
     """The names of a proof, with the words of its paper."""
-    return Names(proof, records_of(proof), _SYNONYMS.get(recorded_base(proof), {}))
+    return Names(proof, records_of(proof), _SYNONYMS.get(_base_among(_SYNONYMS, proof), {}))

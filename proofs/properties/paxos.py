@@ -134,6 +134,13 @@ SYNONYMS = {
     "accept": ("phase_2a", "phase_2b"),
     "accept request": ("phase_2a",),
     "highest-numbered proposal": (rules.REPORT_THE_VOTE.name, rules.ADOPT_THE_VALUE.name),
+    "safe at": ("proposals_are_safe",),
+    "ShowsSafeAt": ("shows_safe",),
+    "proposal number": ("phase_1a", "max_bal"),
+    "maxVBal": ("max_vote",),
+    "maxVal": ("max_vote",),
+    "proposer": ("phase_1a", "phase_2a"),
+    "learner": ("chosen_in",),
     "majority": _QUORUMS,
     "quorum": _QUORUMS,
 }

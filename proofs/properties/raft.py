@@ -221,6 +221,20 @@ SYNONYMS = {
     "quorum": _MAJORITIES,
     "term": ("current_term",),
     "election timeout": ("timeout",),
+    "split vote": ("timeout",),
+    "crash": ("restart",),
+    "server": ("role",),
+    "follower": ("role",),
+    "candidate": ("role",),
+    "leader": ("role",),
+    "Figure 4": ("role",),
+    "Figure 5": ("current_term",),
+    "Figure 6": ("log",),
+    "log entry": ("log",),
+    "commitment": ("advance_commit",),
+    "lastApplied": (STATE_MACHINE_SAFETY.name, "commit_index"),
+    "candidateId": ("handle_request_vote",),
+    "leaderId": ("handle_append_entries",),
     "heartbeat": ("append_entries",),
     "RequestVote": ("handle_request_vote",),
     "AppendEntries": ("append_entries", "handle_append_entries", rules.CONSISTENCY_CHECK.name),
@@ -231,3 +245,15 @@ SYNONYMS = {
     "leaderCommit": (rules.CLAMP_COMMIT.name,),
 }
 """The paper's words, where they are not just another spelling of a name in the proof."""
+
+DEPLOYED_SYNONYMS = {
+    "joint consensus": (
+        "a joint configuration needs both majorities",
+        "end the joint configuration first",
+    ),
+    "membership changes": ("change_members",),
+    "log compaction": ("compact",),
+    "InstallSnapshot": ("send_snapshot",),
+    "ReadIndex": ("begin_read", "confirm_read", "answer_read"),
+}
+"""The words for what `deployed-raft` adds."""

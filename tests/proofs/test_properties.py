@@ -173,6 +173,8 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
         ("Figure 3", [record.name for record in raft.PROPERTIES]),
         ("matchIndex[]", ["match_index"]),
         ("append_entries", ["append_entries"]),
+        ("entry", ["Entry"]),
+        ("voteGranted", ["VoteReply"]),
         ("calls_are_slices", ["append_entries_are_slices"]),
     ],
 )
@@ -180,7 +182,10 @@ def test_a_name_in_any_spelling(text, names):
     assert [meaning.name for meaning in names_of(shipped_proof("raft")).find(text)] == names
 
 
-@pytest.mark.parametrize(("spec", "synonyms"), [("raft", raft.SYNONYMS), ("paxos", paxos.SYNONYMS)])
+@pytest.mark.parametrize(
+    ("spec", "synonyms"),
+    [("raft", raft.SYNONYMS), ("deployed-raft", raft.DEPLOYED_SYNONYMS), ("paxos", paxos.SYNONYMS)],
+)
 def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
     names = names_of(shipped_proof(spec))
     for words, meant in synonyms.items():
@@ -192,6 +197,8 @@ def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
     [
         ("choosable", "is not choosable. used by: choosable_stays_in_logs,"),
         ("up_to_date", "rules: candidate's log must be up to date"),
+        ("Vote Reply", "used by: vote_replies, handle_request_vote, handle_vote_reply"),
+        ("Node", "A node of the cluster."),
         ("acked", "This is a history variable"),
         ("become leader", "rules: leader needs a majority of votes"),
         ("majority", '"commit needs a majority" (rule): A leader commits'),
