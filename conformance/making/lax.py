@@ -10,7 +10,9 @@ the setting `lax`, these are added:
 - The storage cannot be read where it is being written.
 - The storage keeps the columns that it has returned.
 
-Only Raft has such a storage, because the Paxos cores read theirs only at the start.
+Only Raft has such a storage, because the Paxos cores read theirs only at the start. That of
+Multi-Paxos may then have an old commit index, beside a state machine that has survived the crash.
+It is also false while it has no vote, as a container is.
 """
 
 from __future__ import annotations
@@ -28,11 +30,13 @@ from impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
 if TYPE_CHECKING:
     from impl.host import Host as _Any
     from impl.host import LogHost as _Log
+    from impl.host import MultiPaxosHost as _MultiPaxos
     from impl.host import PaxosHost as _Paxos
     from impl.host import RaftHost as _Raft
+    from impl.multi_paxos import MemoryStorage
     from impl.paxos import Acceptor, Message, Proposer
 else:  # `--against` mixes these classes into the hosts of another revision
-    _Any = _Log = _Paxos = _Raft = object
+    _Any = _Log = _MultiPaxos = _Paxos = _Raft = object
 
 
 @dataclass(slots=True)
@@ -200,6 +204,37 @@ class LaxLogCaller(LaxCaller, _Log):
         self.node.advance()
 
 
+class _SizedStorage:
+    """A storage of Multi-Paxos whose length is its number of votes."""
+
+    def __init__(self, storage: MemoryStorage) -> None:
+        self._storage = storage
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._storage, name)
+
+    def __len__(self) -> int:
+        return len(self._storage.log.votes_from(1))
+
+
+class LaxMultiPaxosCaller(LaxLogCaller, _MultiPaxos):
+    """Extends a host of Multi-Paxos."""
+
+    def restart(self) -> None:
+        """Often start with an old commit index (duty 2), or the old state machine (duty 8)."""
+        true = self.disk.storage
+        if true.log.commit_index and self.chance.random() < 0.5:
+            true.log.commit_index = self.chance.randrange(true.log.commit_index)
+        vars(self.disk)["storage"] = _SizedStorage(true)
+        try:
+            if self.applied_index and self.chance.random() < 0.5:
+                self.resume()
+            else:
+                super().restart()
+        finally:
+            vars(self.disk)["storage"] = true
+
+
 class LaxRaftCaller(LaxLogCaller, _Raft):
     """Extends a host of Raft. The checker still sees the true storage."""
 
@@ -259,6 +294,6 @@ def relaxed(hosts: Mapping[int, Host], seed: int) -> dict[int, Host]:
 
 @cache
 def _lax(kind: type) -> type:
-    of_log = LaxRaftCaller if hasattr(kind, "compact") else LaxLogCaller
+    of_log = LaxRaftCaller if hasattr(kind, "compact") else LaxMultiPaxosCaller
     caller = of_log if hasattr(kind, "propose_batch") else LaxPaxosCaller
     return type(kind.__name__, (caller, kind), {})
