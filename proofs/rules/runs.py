@@ -18,6 +18,7 @@ from model_check.study.stories import take
 from proofs import shipped_proof
 from proofs.properties import recorded_base, records_of
 from spec.language import Protocol, Scope
+from spec.language.errors import ScopeError
 from spec.rules import is_shipped, rules_of
 
 FILE = Path(__file__).with_name("runs.json")
@@ -61,9 +62,11 @@ class Counterexample:
 
     def in_proof(self, proof: type[Protocol]) -> Trace | None:
         """The run with a proof's history variables. None if the proof does not take its steps."""
-        if not self.scope.keys() >= proof.sort_names().keys():
+        try:
+            protocol = self._without_the_rule(proof)
+        except ScopeError:  # the proof needs a sort that the run's spec lacks
             return None
-        run = take(self._without_the_rule(proof), self.steps)
+        run = take(protocol, self.steps)
         return replace(run, violates=self.violates) if len(run.steps) == len(self.steps) else None
 
     def _without_the_rule(self, spec: type[Protocol]) -> Protocol:

@@ -160,6 +160,13 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
     assert text.endswith("in the argument for: leader_completeness (claim 4)")
 
 
+@pytest.mark.usefixtures("no_solver")
+def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
+    text = says(capsys, "multi-paxos", "--why", "agreement")
+    assert "rests on the rule: keep the promise" in text
+    assert "a state (" not in text
+
+
 @pytest.mark.parametrize(
     ("text", "names"),
     [
@@ -195,7 +202,8 @@ def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
 @pytest.mark.parametrize(
     ("name", "part"),
     [
-        ("choosable", "is not choosable. used by: choosable_stays_in_logs,"),
+        ("choosable", "is not choosable. def choosable("),
+        ("choosable", "used by: choosable_stays_in_logs,"),
         ("up_to_date", "rules: candidate's log must be up to date"),
         ("Vote Reply", "used by: vote_replies, handle_request_vote, handle_vote_reply"),
         ("Node", "A node of the cluster."),
