@@ -134,3 +134,27 @@ OF_MULTI_PAXOS = tuple(
         ("any candidate restarts timers", "node.Node._prepare", _restarts_the_timer),
     )
 )
+
+
+def _tests_the_storage(start, node, config, random, storage=None, *rest, **named):
+    start(node, config, random, storage or None, *rest, **named)
+
+
+def _trusts_the_commit_index(check, max_bal, log, applied):
+    assert applied <= log.commit_index
+    return check(max_bal, log, applied)
+
+
+def _goes_back(to_apply, node):
+    node._handed_index = min(node._handed_index, node.commit_index)
+    return to_apply(node)
+
+
+LAX_OF_MULTI_PAXOS = tuple(
+    Replacement(name, function, instead, package="multi_paxos")
+    for name, function, instead in (
+        ("a false storage counts as none", "node.Node.__init__", _tests_the_storage),
+        ("a start needs the last commit index", "restart.last_voted_in", _trusts_the_commit_index),
+        ("a lost commit index repeats commands", "node.Node._to_apply", _goes_back),
+    )
+)

@@ -12,17 +12,26 @@ from conformance.raft import RaftCluster
 from examples.small_raft import Node
 from impl.paxos import Prepare, Promise
 from tests.conformance.planting import Replacement
-from tests.conformance.strain_mutants import CANDIDATES, LAX, OF_MULTI_PAXOS, STRAINED
+from tests.conformance.strain_mutants import (
+    CANDIDATES,
+    LAX,
+    LAX_OF_MULTI_PAXOS,
+    OF_MULTI_PAXOS,
+    STRAINED,
+)
 
 DEAF = ((2, 1), (3, 1))
 CHAINED = ((1, 2), (2, 1))
-QUICK = (LAX[3], CANDIDATES[0], STRAINED[0], OF_MULTI_PAXOS[3])
+QUICK = (LAX[3], CANDIDATES[0], STRAINED[0], OF_MULTI_PAXOS[3], LAX_OF_MULTI_PAXOS[1])
 
 
 def failures(mistake):
     runs = IMPLEMENTATIONS.get(mistake.package, IMPLEMENTATIONS["raft"])
     for seed in range(SEEDS):
         nodes = MIX[seed % len(MIX)]
+        if mistake in LAX_OF_MULTI_PAXOS:
+            yield runs.run(seed, nodes).failure
+            continue
         for number in range(runs.strained_runs if nodes > 2 else 0):
             yield runs.strained(number, seed, nodes).failure
         for number in range(runs.featured_runs if mistake in LAX else 0):
@@ -35,7 +44,7 @@ def failures(mistake):
     "mistake",
     [
         pytest.param(m, id=m.name, marks=() if m in QUICK else pytest.mark.long)
-        for m in (*LAX, *CANDIDATES, *STRAINED, *OF_MULTI_PAXOS)
+        for m in (*LAX, *CANDIDATES, *STRAINED, *OF_MULTI_PAXOS, *LAX_OF_MULTI_PAXOS)
     ],
 )
 def test_a_mistake_is_found(mistake):
