@@ -161,6 +161,7 @@ class Clients:
             return
         for _ in range(1 if world.brief else _CHANGES_IN_A_ROW):
             await operator.demand_any_change()
+        await operator.demand_notice_of_removal()
         self._subject.enter(World())
         await self._impose(Outage())
         await judge.demand_at_each_member()

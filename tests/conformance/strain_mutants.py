@@ -73,6 +73,11 @@ CANDIDATES = (
 STRAINED = (
     Replacement("nobody tells a removed member", "removal.handle_question", lambda *_: None),
     Replacement(
+        "only the leader tells a removed member",
+        "removal.handle_question",
+        _only_if(lambda node: node.leader == node.id),
+    ),
+    Replacement(
         "a removed learner does not ask",
         "removal.ask",
         _only_if(lambda node: node.id in node.voters.nodes),

@@ -101,6 +101,25 @@ def test_the_judge_needs_no_rule_of_the_checker(mistake, cuts, finding):
         c.recover(World(cuts=cuts, lasting=True))
 
 
+@pytest.mark.slow
+def test_a_removed_member_must_learn_of_it_while_the_faults_last():
+    def answers_after_the_faults(answer, node, m):
+        if c.hosts[5].node is not None:
+            answer(node, m)
+
+    findings = []
+    with Replacement("", "removal.handle_question", answers_after_the_faults).in_place():
+        for seed in range(SEEDS):
+            c = RaftCluster(5, seed, spares=0, election_ticks=3, heartbeat_ticks=1)
+            c.patience = 100
+            try:
+                c.recover(World(down=(5,), cuts=CHAINED, lasting=True))
+            except Stuck as stuck:
+                findings.append(str(stuck))
+                break
+    assert "not learned of the removal" in "".join(findings)
+
+
 def test_a_member_that_comes_back_may_wait_for_the_next_heartbeat():
     def waits(track, node):
         known = node.progress
