@@ -462,7 +462,7 @@ def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> lis
     """All types that some definitions mention."""
     typed = (
         item
-        for item in ir.walk_all(definitions)
+        for item in ir.walk_once(definitions)
         if isinstance(item, (ir.Variable, ir.Expr, ir.Binder))
     )
     return closure(

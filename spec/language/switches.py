@@ -104,7 +104,7 @@ def switches_until(
 def _variables_in(protocol: ir.ProtocolIR) -> set[str]:
     """The variables that actions, properties and mappings read or write."""
     mapped = (value for mapping in protocol.refinements for _, value in mapping.assignments)
-    nodes = ir.walk_all((*protocol.actions, *protocol.properties, *mapped))
+    nodes = ir.walk_once((*protocol.actions, *protocol.properties, *mapped))
     return {n.variable for n in nodes if isinstance(n, ir.Read | ir.Store | ir.Insert | ir.Remove)}
 
 

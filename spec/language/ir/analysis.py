@@ -75,6 +75,23 @@ def walk_all(nodes: tuple[object, ...]) -> list[object]:
     return [item for node in nodes for item in walk(node)]
 
 
+def walk_once(nodes: tuple[object, ...]) -> list[object]:
+    """`walk_all` without repetitions. A helper with many calls is entered only once."""
+    found: dict[int, object] = {}
+    stack = [*reversed(nodes)]
+    while stack:
+        item = stack.pop()
+        if id(item) in found:
+            continue
+        found[id(item)] = item
+        stack.extend(children(item))
+        if isinstance(item, e.Call):
+            stack.append(item.helper.body)
+        elif isinstance(item, Perform):
+            stack.extend(item.procedure.body)
+    return [*found.values()]
+
+
 def written(node: object) -> set[str]:
     """The variables that an action or a statement changes, directly or in a procedure."""
     return {item.variable for item in walk(node) if isinstance(item, (Store, Insert, Remove))}
