@@ -33,7 +33,7 @@ Lines = Iterable[tuple[int, str]]
 
 
 def read_history(
-    path: Path, format_name: str | None, model: Model, *, key_field: str | None = None
+    path: Path | str, format_name: str | None, model: Model, *, key_field: str | None = None
 ) -> History:
     """Read the history in a file, or on standard input if the path is `-`.
 
@@ -43,6 +43,7 @@ def read_history(
     Raises InputError if the file is unreadable or malformed, or if an operation does not belong to
     the model.
     """
+    path = Path(path)
     operations, faults = [], []
     with at_its_place(path) as name, readable(path) as file:
         format_name = _format_of(file, format_name)

@@ -216,7 +216,7 @@ def _rare_collections() -> Iterator[None]:
 
 
 def check_trace(
-    path: Path, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False
+    path: Path | str, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False
 ) -> Result:
     """Check a trace file, or standard input if the path is `-`.
 
@@ -226,7 +226,7 @@ def check_trace(
     this many. With `goes_on`, the check takes an invalid line as given and goes on, and the result
     has all invalid lines.
     """
-    began = time.monotonic()
+    path, began = Path(path), time.monotonic()
     with at_its_place(path), readable(path) as file, _rare_collections():
         found = detect(file, among=(Format.TRACE, Format.ETCD)) or detect(file)
         if found is not None and found not in (Format.TRACE, Format.ETCD):

@@ -141,7 +141,9 @@ def test_a_graph_has_only_what_was_tried_and_styles_only_its_cell():
 
 @pytest.mark.parametrize("steps", [0, 5])
 def test_the_trace_of_an_implementation(steps):
-    result = check_trace(DOCS.parent / "tests/data/consul/stale-commit.ndjson.gz", most_steps=steps)
+    result = check_trace(
+        f"{DOCS.parent}/tests/data/consul/stale-commit.ndjson.gz", most_steps=steps
+    )
     for shown in (words(result), str(result)):
         assert "a must not set commit_index to 7" in shown
         assert ("what happens" in shown) == bool(steps)
@@ -150,7 +152,7 @@ def test_the_trace_of_an_implementation(steps):
 def test_a_history(tmp_path):
     file, model = tmp_path / "history.ndjson", MODELS["register"]
     file.write_text(re.findall(r"```json\n([^`]*)", (DOCS / "histories.md").read_text())[0])
-    result = check_history(read_history(file, None, model), model)
+    result = check_history(read_history(str(file), None, model), model)
     for shown in (words(result), str(result)):
         assert "read() -> 1 (client 4, line 5) does not fit" in shown
 
