@@ -120,13 +120,14 @@ def test_a_deposed_leader_reads_until_its_lease_ends_and_then_its_successor_does
     assert (play.state.committed.last, play.violated) == (2, set())
 
 
+class SlowClock(DurableRaft, variant=True):
+    optional_parts = DurableRaft.optional_parts
+
+    def leases_have_ended_before(self, moment: Moment) -> bool:
+        return True
+
+
 def test_a_clock_that_is_too_slow_gives_a_stale_read():
-    class SlowClock(DurableRaft, variant=True):
-        optional_parts = DurableRaft.optional_parts
-
-        def leases_have_ended_before(self, moment: Moment) -> bool:
-            return True
-
     play = Play(SlowClock, leases=True)
     depose_a_leader_with_a_lease(play)
     play.take("let_time_pass", Moment(1), Moment(1))
