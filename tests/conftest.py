@@ -13,7 +13,7 @@ from hypothesis import settings
 
 sys.path.insert(0, str(Path(__file__).parent))
 from spec_files import load
-from tiers import knows_the_inside, looks_inside, may_depend_on_the_inside
+from tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
 
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
@@ -40,8 +40,9 @@ def _is_plain(config):
 
 
 def pytest_ignore_collect(collection_path, config):
-    is_test = collection_path.name.startswith("test_")
-    return (is_test and _is_plain(config) and knows_the_inside(collection_path)) or None
+    if not collection_path.name.startswith("test_") or not _is_plain(config):
+        return None
+    return is_all_slow(collection_path) or knows_the_inside(collection_path) or None
 
 
 def pytest_itemcollected(item):
@@ -55,6 +56,11 @@ def pytest_collection_modifyitems(config, items):
     if _is_plain(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [i for i in items if not i.get_closest_marker("slow")]
+
+
+def pytest_collection_finish():
+    """Each check of a user's Raft ends with a search for garbage. It need not visit the modules."""
+    gc.freeze()
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Keeps the tests that know the inside of a core out of the first tier.
+"""Sorts tests into tiers, and keeps those that know the inside of a core out of the first.
 
 A correct refactor of a core must pass a plain `pytest`. A test that plants a mistake cannot promise
 that, because it names a function or quotes a line. Nor can a test of a page that shows the code,
@@ -11,6 +11,8 @@ import json
 import re
 from functools import cache
 from pathlib import Path
+
+import pytest
 
 ROOT = Path(__file__).parents[1]
 
@@ -89,3 +91,15 @@ def looks_inside(file, test):
     is_near = _USES_A_CORE.search(_text(file)) or re.search(f"impl/{_CORE}", file.as_posix())
     rules = [_IMPORTS_LATE, _LOOKS_INSIDE] if is_near else [_IMPORTS_LATE]
     return any(rule.search(_text(file)) and rule.search(inspect.getsource(test)) for rule in rules)
+
+
+def is_all_slow(file):
+    """Whether a file marks all its tests for a later tier. The first one need not import it."""
+    return re.search(r"^pytestmark = .*mark\.(slow|long)", _text(file), re.MULTILINE) is not None
+
+
+def long_except(quick, cases):
+    """The cases of one parameter. Some stand for their kind, and the others are long tests."""
+    cases = list(cases)
+    assert set(quick) <= set(cases), "a quick case has another name now"
+    return [pytest.param(case, marks=() if case in quick else pytest.mark.long) for case in cases]

@@ -8,12 +8,14 @@ import re
 import sys
 from collections import Counter
 from dataclasses import replace
-from itertools import combinations
+from itertools import combinations, product
 from pathlib import Path
 from random import Random
 from types import SimpleNamespace
 
 import pytest
+
+from tests.tiers import long_except
 
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MultiPaxosMachine, PaxosMachine
@@ -44,15 +46,18 @@ from impl.paxos.acceptor import Acceptor, AcceptorState
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("nodes", [1, 3, 4, 5])
+@pytest.mark.parametrize(
+    "seed_and_nodes",
+    long_except([(0, 3), (1, 5), (2, 1), (3, 4)], product(range(4), [1, 3, 4, 5])),
+    ids=str,
+)
 @pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
-def test_seeded_runs_are_explained(runs, nodes):
+def test_seeded_runs_are_explained(runs, seed_and_nodes):
     """Chaotic and simulated ones, with crashes in the middle of writes."""
-    for seed in range(4):
-        outcome = runs.run(seed, nodes)
-        assert outcome.failure is None, outcome.failure and outcome.failure.error
-        assert outcome.events > 500
-        assert outcome.steps > 0
+    outcome = runs.run(*seed_and_nodes)
+    assert outcome.failure is None, outcome.failure and outcome.failure.error
+    assert outcome.events > 500
+    assert outcome.steps > 0
 
 
 @pytest.mark.long

@@ -31,6 +31,22 @@ RULES = {
     "max_drift": [leases._WAIT],
 }
 """The rule that the report cites for each mistake of OPTIONS."""
+FOUND_LATE = {
+    "entries behind a newer snapshot count as written",
+    "a demoted candidate skips its own vote",
+    "a log that is longer by 200 wins",
+    "a snapshot of an earlier entry has the members of the last applied one",
+    "a Ready without work repeats an entry",
+    "a leader hands over to a learner",
+    "check_quorum is always on",
+    "a leader takes what fits",
+    "only the own clock may drift",
+}
+
+
+def case(mutant, *more):
+    marks = [pytest.mark.long] if mutant.name in FOUND_LATE else []
+    return pytest.param(mutant, *more, id=mutant.name, marks=[pytest.mark.planted, *marks])
 
 
 def first_failure(*kinds):
@@ -67,7 +83,7 @@ def test_correct_code_passes_rivalries_and_gets_offers():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", REPLACED_WRITES, ids=lambda m: m.name)
+@pytest.mark.parametrize("mutant", [case(mutant) for mutant in REPLACED_WRITES])
 def test_a_mistake_with_a_replaced_write_is_found(mutant):
     failure = assert_is_found(mutant, "rivalries")
     assert type(failure.error) in (RefinementViolation, StorageError)
@@ -75,7 +91,7 @@ def test_a_mistake_with_a_replaced_write_is_found(mutant):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", INTERRUPTED_CHANGES, ids=lambda m: m.name)
+@pytest.mark.parametrize("mutant", [case(mutant) for mutant in INTERRUPTED_CHANGES])
 def test_a_mistake_in_an_interrupted_change_is_found(mutant):
     failure = assert_is_found(mutant, "interruptions")
     assert type(failure.error) is Stuck
@@ -83,7 +99,7 @@ def test_a_mistake_in_an_interrupted_change_is_found(mutant):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", RARE_CALLS, ids=lambda m: m.name)
+@pytest.mark.parametrize("mutant", [case(mutant) for mutant in RARE_CALLS])
 def test_a_mistake_in_a_rare_call_is_found(mutant):
     kinds = ["rivalries"] if "longer" in mutant.name else ["chaos", "featured"]
     failure = assert_is_found(mutant, *kinds)
@@ -98,7 +114,7 @@ def test_a_mistake_in_a_rare_call_is_found(mutant):
 @pytest.mark.parametrize(
     ("mutant", "rule"),
     [
-        pytest.param(mutant, rule, id=mutant.name)
+        case(mutant, rule)
         for option, mutants in OPTIONS.items()
         for mutant, rule in zip(mutants, RULES[option], strict=True)
     ],

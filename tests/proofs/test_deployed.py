@@ -26,6 +26,8 @@ from spec.language import Scope
 from spec.replicated_log import Index
 from tests.spec.deployed_play import A, B, C, D, Play, X
 
+pytestmark = pytest.mark.slow  # to read the proofs takes seconds
+
 
 @pytest.mark.parametrize(
     ("proof", "spec"), [(DeployedRaftProof, DeployedRaft), (AnyRaftProof, AnyRaft)]

@@ -20,6 +20,7 @@ from spec.language.errors import ForbiddenByRule
 from spec.raft import Node
 from tests.spec.durable_play import PREVENTED, Play
 
+pytestmark = pytest.mark.slow  # to read the proof takes seconds
 FACTS = [p for p in DurableRaftProof.ir.properties if p.topic == "for the code"]
 LOAD = partial(find_proof, "durable-raft")
 
@@ -55,7 +56,6 @@ def test_a_fact_for_the_code_has_the_form_that_its_proof_can_use(fact):
     assert all(isinstance(d, ir.SortDomain) and d.type.cls is Node for d in others)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["the hard state is written first", "confirm no earlier term"])
 def test_the_lemmas_hold_in_a_run_with_crashes_or_a_deposed_reader(rule):
     play = Play(DurableRaftProof)
@@ -99,7 +99,6 @@ def test_the_proof_needs_a_rule(rule):
     assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
 
 
-@pytest.mark.slow
 def test_the_proof_fails_without_a_rule():
     rule = "a snapshot is of entries handed out"
     action, lemma = NEEDED_BY[rule]
@@ -107,7 +106,6 @@ def test_the_proof_fails_without_a_rule():
     assert found.verdict == "not_proved"
 
 
-@pytest.mark.slow
 def test_the_whole_proof():
     found = prove(LOAD, jobs=1)
     assert (found.verdict, found.to_json()["switches"]) == (

@@ -21,6 +21,8 @@ from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
 from tests.conformance.own_raft.changed_rafts import EXAMPLE
 
+pytestmark = pytest.mark.slow
+
 
 def first_error(node, seeds=6):
     runs = runs_of(reference_to(node))
@@ -138,7 +140,6 @@ def test_a_loop_without_await_is_ended_and_named(monkeypatch):
         first_error(changed(start=start))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("nodes", "words"), [(1, "add --nodes 3"), (3, "were up")])
 def test_a_stuck_cluster_is_not_taken_for_a_single_node(nodes, words):
     with pytest.raises(AssertionError) as failed:
@@ -213,7 +214,6 @@ def test_a_crashed_node_writes_nothing_and_each_node_is_closed():
     assert closed == ["n1", "n1", "n2"]
 
 
-@pytest.mark.slow
 def test_the_check_from_pytest_shows_the_output_of_its_run_alone(capsys):
     assert assert_conforms(Node, seeds=1, nodes=1).runs
     with pytest.raises(AssertionError, match="a second time") as failed:

@@ -18,6 +18,7 @@ from impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
 from impl.runtime.testing.virtual.run import KINDS, Plan, run
 from ionian.cli.main import run as command
 from tests.impl.runtime.test_planted import plant
+from tests.tiers import long_except
 
 PRINT_RUN = """
 from impl.runtime.testing.virtual.run import Plan, run
@@ -123,11 +124,12 @@ UNDONE = {
         "within the event loop",
     ),
 }
+QUICK = ("nodes do not compare outcomes", "the log is closed within the event loop")
 
 
 @pytest.mark.slow
 @pytest.mark.planted
-@pytest.mark.parametrize("mend", UNDONE)
+@pytest.mark.parametrize("mend", long_except(QUICK, UNDONE))
 def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     """The seeds are those of the plain command. No run is written for one fault."""
     edits, finding = UNDONE[mend]

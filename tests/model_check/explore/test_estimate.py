@@ -16,7 +16,9 @@ from spec.raft import Raft
 
 SEARCHES = [
     (Paxos(Scope(acceptor=3, ballot=3, value=2)), Options()),
-    (Raft(Raft.default_scope), Options(symmetry=True, eager=True)),
+    pytest.param(
+        Raft(Raft.default_scope), Options(symmetry=True, eager=True), marks=pytest.mark.long
+    ),
     (MultiPaxos(MultiPaxos.default_scope), Options()),
 ]
 

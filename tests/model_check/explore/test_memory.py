@@ -56,7 +56,11 @@ print(json.dumps({{"most": most(), "memory": found.memory, "stopped": found.stop
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("engine", "workers", "limit"),
-    [("interpreter", 1, 50 * MB), ("native", 1, 210 * MB), ("native", 2, 210 * MB)],
+    [
+        pytest.param("interpreter", 1, 50 * MB, marks=pytest.mark.long),
+        ("native", 1, 210 * MB),
+        ("native", 2, 210 * MB),
+    ],
 )
 def test_a_search_ends_below_its_limit(engine: str, workers: int, limit: int) -> None:
     found = in_new_process(SEARCH.format(engine=engine, workers=workers, limit=limit))

@@ -12,7 +12,7 @@ from model_check.explore.native.diagrams.program import DiagramProgram
 from model_check.explore.native.diagrams.search import DiagramSearch
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
 
-pytestmark = pytest.mark.filterwarnings("ignore:overflow")  # hashes wrap around
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]  # hashes wrap around
 STEPS = (
     action("start", "n: Node", ["not self.on[n]"], ["self.on[n] = True"]),
     action("reply", "n: Node", [], ["self.replies |= {Reply(n, self.on[n])}"]),

@@ -28,6 +28,7 @@ from spec.quorums import weighted
 from spec.raft import Raft
 from spec.replicated_log import ReplicatedLog
 from tests.spec_files import load
+from tests.tiers import long_except
 
 MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"}
 SMALL = Scope(node=2, term=2, index=1, value=1)
@@ -151,7 +152,10 @@ def test_a_removed_rule_is_caught_alike(rule: str, broken: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rule", sorted({name for name, _ in Raft.ir.rules} - VIOLATED.keys()))
+@pytest.mark.parametrize(
+    "rule",
+    long_except(["commit-needs-a-majority"], sorted(dict(Raft.ir.rules).keys() - VIOLATED.keys())),
+)
 def test_where_nothing_is_wrong_nothing_is_found(rule: str) -> None:
     """Without another rule two servers and one term show no violation, and the servers reach the
     same states.
