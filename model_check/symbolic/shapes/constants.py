@@ -18,7 +18,7 @@ from model_check.symbolic.values.containers import (
 from model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
 from model_check.symbolic.values.run import now
 from model_check.symbolic.values.signals import Signal
-from model_check.symbolic.values.terms import KINDS, Text, all_of, implies
+from model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies
 from model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -120,7 +120,10 @@ def alike(a: Any, b: Any) -> bool:
         return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
     if is_python(kind.__module__) or issubclass(kind, enum.Enum):
         return same(a, b)
-    return alike(fields_of(resolve(a)), fields_of(resolve(b)))
+    a, b = resolve(a), resolve(b)
+    if isinstance(a, Term) or isinstance(b, Term):  # a summary lacks the fields of its class
+        return a is b
+    return alike(fields_of(a), fields_of(b))
 
 
 def _alike_for_each_node(a: Crowd, b: Crowd) -> bool:

@@ -134,6 +134,15 @@ def test_a_summary_takes_only_the_keywords_of_the_real_function():
     assert "impl.raft.members:has_members" in proved.executed, "a new name repeats the proof"
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("kept", ["voters", "log.configurations", "log.configurations.at"])
+def test_a_constant_must_not_hold_what_a_change_replaces(kept):
+    last = "self.ignored_messages = 0"
+    with edited(Edit("raft.state", last, f"{last}; self._peers = self.{kept}")):
+        (doubt,) = prove_calls("raft", "start" + SUFFIX, nodes=DEFAULT_NODES).doubts
+    assert doubt.reason == "Raft._peers may hold a value outside its shape"
+
+
 CAUGHT_BY = {
     "quorums": ["old voters do not count for a commit"],
     "tick, not leading": ["a tick reads the storage while a snapshot is written"],
