@@ -29,23 +29,45 @@ class Rung(NamedTuple):
     seconds: float
 
 
-Progress: TypeAlias = Callable[[Campaign | Proof | Rung], None]
+class Rungs:
+    """The steps that have ended since this object was made. Each is reported at once."""
+
+    def __init__(self, report: Callable[[Rung], None]) -> None:
+        self._report, self._began = report, time.perf_counter()
+        self.ended: list[Rung] = []
+
+    @property
+    def seconds(self) -> float:
+        """The time since the check began."""
+        return time.perf_counter() - self._began
+
+    def end(self, name: str, result: str) -> None:
+        """A step has ended."""
+        self.ended.append(Rung(name, result, round(self.seconds, 3)))
+        self._report(self.ended[-1])
+
+    def end_trees(self, changed_files: list[str]) -> None:
+        """The first step has ended."""
+        changed = listed(abridged(changed_files, 1)) if changed_files else ""
+        self.end("trees", f"changes in {changed}" if changed else "the same syntax trees")
+
+
+Progress: TypeAlias = Callable[[Campaign | Proof], None]
 
 
 class Ladder:
     """Fills a campaign, a comparison and a proof. The proof works beside the runs."""
 
     def __init__(
-        self, versions: Versions, campaign: Campaign, *, must_be_same: bool, began: float
+        self, versions: Versions, campaign: Campaign, rungs: Rungs, *, must_be_same: bool
     ) -> None:
         self._versions, self._campaign = versions, campaign
-        self._must_be_same, self._began = must_be_same, began
+        self._must_be_same, self._rungs = must_be_same, rungs
         self._bench = Bench(versions)
         self._prover: Prover | None = None
         self.behaviour = Behaviour(versions.old_code)
         is_provable = campaign.subject.name in PROVABLE
         self.proof = Proof(Status.NOT_NEEDED if is_provable else Status.MISSING)
-        self.rungs: list[Rung] = []
         self.ways = Counter[Way]()
         self.is_unjudged = False
         """Whether the code is the same as before, and no run was made or found in the cache."""
@@ -66,8 +88,7 @@ class Ladder:
         for seed in seeds:
             nodes = self._campaign.nodes_of(seed)
             runs += [RunName(seed, nodes, k) for k, _ in enumerate(versions.runs.plan(seed, nodes))]
-        changed = listed(abridged(versions.changed_files, 1)) if versions.changed_files else ""
-        self._end("trees", f"changes in {changed}" if changed else "the same syntax trees")
+        changed = versions.changed_files
         with ExitStack() as stack:
             stack.callback(self._bench.cache.trim)
             # Without any edit, the user asks about the revision itself.
@@ -83,10 +104,6 @@ class Ladder:
             crew.stop()
             if self._prover is not None and not self.has_failed:
                 self._see_proof(self._prover.wait(progress))
-
-    def _end(self, name: str, result: str) -> None:
-        self.rungs.append(Rung(name, result, round(time.perf_counter() - self._began, 3)))
-        self._progress(self.rungs[-1])
 
     # --- Runs
 
@@ -104,14 +121,18 @@ class Ladder:
         left = [] if self.has_failed else self._count_all(crew.settle(reaching, afresh=False))
         kept, alike, other = (number(self.ways[way]) for way in (Way.KEPT, Way.REPLAYED, Way.FRESH))
         result = f"{kept} runs enter no change, {alike} replay alike, {other} do not"
-        self._end("replay", "no run in the cache fits" if len(unknown) == len(runs) else result)
+        self._rungs.end(
+            "replay", "no run in the cache fits" if len(unknown) == len(runs) else result
+        )
         return sorted(settled.run for settled in left) + unknown
 
     def _make_afresh(self, crew: Crew, runs: Sequence[RunName]) -> None:
         before = self._campaign.runs
         self._count_all(crew.settle(runs, afresh=True))
         made = counted(self._campaign.runs - before, "fresh run")
-        self._end("runs", f"{made}; {'the last' if self._campaign.failure else 'none'} diverges")
+        self._rungs.end(
+            "runs", f"{made}; {'the last' if self._campaign.failure else 'none'} diverges"
+        )
 
     def _count_all(self, results: Iterable[Settled]) -> list[Settled]:
         """Up to the first failure. Returns those without an outcome."""
@@ -131,7 +152,7 @@ class Ladder:
         assert settled.outcome is not None, "the run is settled"
         behaviour, extent = self.behaviour, self.behaviour.extent
         self._campaign.count(settled.outcome, settled.run.seed)
-        self._campaign.seconds = time.perf_counter() - self._began
+        self._campaign.seconds = self._rungs.seconds
         self.ways[settled.way] += 1
         behaviour.differing += settled.differing
         behaviour.obstacles += settled.obstacles
@@ -155,4 +176,4 @@ class Ladder:
         self.proof = proof
         if proof.status is not Status.STOPPED:
             self._prover = None
-            self._end("proof", proof.status.value)
+            self._rungs.end("proof", proof.status.value)

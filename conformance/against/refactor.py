@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import ast
-import time
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict
 
 from conformance.against import ladder
 from conformance.against.behaviour import HASTE
-from conformance.against.ladder import Ladder, Rung
+from conformance.against.ladder import Ladder, Rung, Rungs
 from conformance.against.proof import Proof, Status
 from conformance.against.reach import Gap, Reach, reach_of
 from conformance.against.revision import read_revision, read_working_tree
@@ -35,10 +34,18 @@ class Refactor(Judged):
         campaign: The runs, before the first one.
         revision: The old code, as git names it.
         must_be_same: Whether a difference in behaviour is a failure.
+        on_rung: Gets each step of the check as it ends.
     """
 
-    def __init__(self, campaign: Campaign, revision: str, *, must_be_same: bool = False) -> None:
-        self._began = time.perf_counter()
+    def __init__(
+        self,
+        campaign: Campaign,
+        revision: str,
+        *,
+        must_be_same: bool = False,
+        on_rung: Callable[[Rung], None] = lambda _: None,
+    ) -> None:
+        self._rungs = Rungs(on_rung)
         self.campaign, self.must_be_same = campaign, must_be_same
         subject = campaign.subject
         if subject.make_node:
@@ -48,8 +55,9 @@ class Refactor(Judged):
         if f"{subject.place}/__init__.py" not in self.revision.files:
             problem = f"{self.revision} has no {subject.place} in {self._root}"
             raise IonianError(f"--against: {problem}; name a commit that has it")
-        self._versions = Versions(subject, self.revision, read_working_tree(self._root))
-        self.ladder = Ladder(self._versions, campaign, must_be_same=must_be_same, began=self._began)
+        files = read_working_tree(self._root)
+        self._versions = Versions(subject, self.revision, files, self._rungs.end_trees)
+        self.ladder = Ladder(self._versions, campaign, self._rungs, must_be_same=must_be_same)
         self.changes, self.behaviour = self._versions.changes, self.ladder.behaviour
         self.reach = Reach(0, 0, 0, [])
         self.seconds = 0.0
@@ -60,7 +68,6 @@ class Refactor(Judged):
         self,
         seeds: Iterable[int],
         progress: Callable[[Campaign | Proof], None],
-        on_rung: Callable[[Rung], None] = lambda _: None,
         *,
         may_skip: bool = False,
     ) -> None:
@@ -68,19 +75,15 @@ class Refactor(Judged):
 
         Only `may_skip` allows the verdict `unchanged`, which earlier programs do not know.
         """
-
-        def report(now: Campaign | Proof | Rung) -> None:
-            return on_rung(now) if isinstance(now, Rung) else progress(now)
-
         try:
-            self.ladder.climb(seeds, report, may_skip=may_skip)
+            self.ladder.climb(seeds, progress, may_skip=may_skip)
             self._shorten()
         except KeyboardInterrupt:
             self.campaign.stopped = "interrupted"
         if not self.ladder.has_failed:
             old = self._versions.old_probes if self.is_same else None
             self.reach = reach_of(self.changes, self._versions.new_probes, old, self._proved_lines)
-        self.seconds = time.perf_counter() - self._began
+        self.seconds = self._rungs.seconds
 
     def _shorten(self) -> None:
         """A run that diverges says more than one that differs, so only one is shortened."""
@@ -225,7 +228,7 @@ class Refactor(Judged):
             },
             "proof": proof,
             "runs": self.campaign.verdict,
-            "rungs": [rung._asdict() for rung in self.ladder.rungs],
+            "rungs": [rung._asdict() for rung in self._rungs.ended],
             "settled": dict(self.ladder.ways),
             "reach": asdict(self.reach),
             "largest": {**asdict(behaviour.extent), "cluster": max(self.campaign.sizes, default=0)},

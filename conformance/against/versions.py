@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property
 from importlib import import_module
@@ -31,13 +32,23 @@ def root() -> Path:
 
 
 class Versions:
-    """Both versions of one implementation. Raises IonianError if one cannot be used."""
+    """Both versions of one implementation. Raises IonianError if one cannot be used.
 
-    def __init__(self, runs: Runs, revision: Revision, files: Files) -> None:
+    `on_trees` gets the changed files at once, because it takes seconds to load both versions.
+    """
+
+    def __init__(
+        self,
+        runs: Runs,
+        revision: Revision,
+        files: Files,
+        on_trees: Callable[[list[str]], None] = lambda _: None,
+    ) -> None:
         self.runs, self.revision = runs, revision
         package = runs.cluster.package()
         self.old = Version(revision.files, package, str(revision))
         self.new = Version(files, package, "the working tree")
+        on_trees(self.changed_files)
         self.old_digests, self.new_digests = digests_of(self.old), digests_of(self.new)
         self.are_alike = self.old_digests.whole == self.new_digests.whole
         refusals = [error.__name__ for error in runs.cluster.refusals]

@@ -63,8 +63,8 @@ def check_refactor(
 
     err = console(stderr=True)
     with live(err, line, "reading both versions") as progress:
-        refactor = Refactor(campaign, revision, must_be_same=must_be_same)
-        refactor.go(seeds, progress, report, may_skip=may_skip)
+        refactor = Refactor(campaign, revision, must_be_same=must_be_same, on_rung=report)
+        refactor.go(seeds, progress, may_skip=may_skip)
     return refactor
 
 
