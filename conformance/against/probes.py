@@ -149,6 +149,7 @@ class Probes:
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
         """The same for several files."""
+        gc.unfreeze()  # a frozen function would get no mark, so no tape would seem to enter it
         # This also finds the functions that only a table, a property or a closure holds.
         functions = [f for f in gc.get_objects() if type(f) is FunctionType]
         for file, module in modules.items():

@@ -1,6 +1,7 @@
 """A replay is faithful, and sees what no output shows. The cache only ever costs time."""
 
 import ast
+import gc
 import os
 import pickle
 import sys
@@ -34,6 +35,7 @@ def own_cache(tmp_path, monkeypatch):
 @cache
 def versions_of(name):
     files = read_working_tree(root())
+    gc.freeze()  # as a program may have done; it hides all functions from `gc.get_objects`
     return Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
 
 
