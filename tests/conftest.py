@@ -63,6 +63,13 @@ def pytest_collection_finish():
     gc.freeze()
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _survivors_frozen():
+    """Nor need it visit what earlier tests have cached, which would take seconds each time."""
+    gc.collect()
+    gc.freeze()
+
+
 @pytest.fixture
 def load_spec(tmp_path: Path) -> Iterator[Callable[[str], ModuleType]]:
     """Write a spec to a file of its own and import it; its module goes with the test."""

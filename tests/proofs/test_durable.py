@@ -99,6 +99,7 @@ def test_the_proof_needs_a_rule(rule):
     assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
 
 
+@pytest.mark.long
 def test_the_proof_fails_without_a_rule():
     rule = "a snapshot is of entries handed out"
     action, lemma = NEEDED_BY[rule]

@@ -99,6 +99,7 @@ IN_RAFT = [
         ),
         "AppendEntries, leading",
         "an acknowledgement waits for the write",
+        mark="long",
     ),
     Mistake(
         "a heartbeat has the last term of the log",
@@ -147,6 +148,7 @@ IN_RAFT = [
         Edit("raft.log", "min(self.offset, index)", "min(self.offset, index + 1)"),
         "AppendEntries, leading",
         "the spec's log",
+        mark="long",
     ),
     Mistake(
         "a much longer log wins the vote",
