@@ -46,7 +46,7 @@ _MISTAKES = [
     (_FILE, "min(index, self._old", "max(index, self._old"),
     ("impl/raft/election.py", "node.voted_for in (None, m.sender)", "True"),
     ("impl/raft/log.py", "return (last_term, last_index) >= ", "return (last_term, 1e9) >= "),
-    ("impl/raft/log.py", " or self.term(index) != term:", ":"),
+    ("impl/raft/log.py", "if cut is not None:", "if False:"),
 ]
 _COLD = _FILE, _SORT, "held = sorted(held, reverse=True)"
 _WARM = _FILE, _SORT, "held = sorted(held)[::-1]"
