@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from benchmarks.page import timed
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.history import to_text
-from impl.simulation.latency import MILLISECOND, SECOND
-from impl.simulation.nemesis import draw_faults
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
-from model_check.histories import MODELS, check_history, read_history
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.history import to_text
+from ionian.impl.simulation.latency import MILLISECOND, SECOND
+from ionian.impl.simulation.nemesis import draw_faults
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.histories import MODELS, check_history, read_history
 
 OPERATIONS, CLIENTS, NODES = 2_000, 50, 5
 LONGEST = 60.0

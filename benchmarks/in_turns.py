@@ -20,7 +20,7 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.page import ROOT, BenchmarkError, call
-from conformance.campaign import SEEDS
+from ionian.conformance.campaign import SEEDS
 
 _CORE = """
 import sys

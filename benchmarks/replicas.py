@@ -22,8 +22,8 @@ from typing import Any, Self
 import psutil
 
 from benchmarks.page import ROOT, BenchmarkError
-from impl.runtime.testing.ports import reserve_address
 from ionian import Replica, Status
+from ionian.impl.runtime.testing.ports import reserve_address
 
 COMMAND = b"sixteen bytes..."
 ELECTION_TIMEOUT = 1.0

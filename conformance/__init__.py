@@ -21,7 +21,7 @@ installed command needs it.
 import sys
 import time
 
-from conformance.former_names import FormerNames
+from ionian.conformance.former_names import FormerNames
 
 IMPORTED_AT = time.time()
 """A file that was saved later may differ from the code that this process runs."""

@@ -8,26 +8,26 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
-from conformance.explaining.reason import reason_of
-from conformance.explaining.shorten import shorten
-from conformance.judging.checker import CHECK_OFF
-from conformance.judging.safety import MONITORED, NOT_SEEN
-from conformance.judging.sampling import FAILED, HELD
-from conformance.judging.violation import RefinementViolation
-from conformance.making.limits import fixed_numbers
-from conformance.making.outcome import Failure, Outcome
-from conformance.making.runs import UNDECIDED, Runs
-from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
-from conformance.own_raft.runs import runs_of
-from conformance.paxos.scenarios import RUNS as PAXOS
-from conformance.raft.scenarios import RUNS as RAFT
-from model_check.behaviour.caveats import Caveat, naming, not_covered, obstacle
-from model_check.behaviour.gate import Grounds, caveats_of
-from model_check.behaviour.progress import doing, verdict_is_known
-from model_check.behaviour.verdict import Judged
-from model_check.behaviour.wording import counted, listed
-from model_check.traces.monitor.rules import PROPERTIES
-from spec.language.errors import IonianError
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.checker import CHECK_OFF
+from ionian.conformance.judges.safety import MONITORED, NOT_SEEN
+from ionian.conformance.judges.sampling import FAILED, HELD
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
+from ionian.conformance.own_raft.runs import runs_of
+from ionian.conformance.paxos.scenarios import RUNS as PAXOS
+from ionian.conformance.raft.scenarios import RUNS as RAFT
+from ionian.conformance.scenarios.limits import fixed_numbers
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.runs import UNDECIDED, Runs
+from ionian.model_check.shared.process.progress import doing, verdict_is_known
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
+from ionian.model_check.shared.words.wording import counted, listed
+from ionian.model_check.traces.monitor.rules import PROPERTIES
+from ionian.spec.language.errors import IonianError
 
 IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PAXOS, MULTI_PAXOS)}
 """The implementations that can be checked, by their names on the command line."""

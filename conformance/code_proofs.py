@@ -8,9 +8,9 @@ from functools import partial
 from importlib import import_module
 from typing import Final, NoReturn
 
-from model_check.symbolic.paths.replay import Inputs
-from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import (
+from ionian.model_check.symbolic.paths.replay import Inputs
+from ionian.model_check.symbolic.proving.campaign import prove_all
+from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
     SIZES,
@@ -18,12 +18,12 @@ from model_check.symbolic.proving.obligations import (
     Settings,
     Subject,
 )
-from model_check.symbolic.proving.prover import unfit
-from model_check.symbolic.proving.replays import replay
-from model_check.symbolic.proving.results import CodeProof
-from model_check.symbolic.values.shares import rank_of
-from model_check.symbolic.values.signals import Undecided
-from spec.language import IonianError
+from ionian.model_check.symbolic.proving.prover import unfit
+from ionian.model_check.symbolic.proving.replays import replay
+from ionian.model_check.symbolic.proving.results import CodeProof
+from ionian.model_check.symbolic.values.shares import rank_of
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.spec.language import IonianError
 
 PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder `proof` of the package with its name."""
@@ -44,7 +44,7 @@ def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
     import_module(f"impl.{name}")  # an error in the code is not one of the proof
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
-            changing = import_module("conformance.raft.proof.members.obligations")
+            changing = import_module("ionian.proofs.code.raft.members.obligations")
             found: Subject = changing.subject(nodes) if members else changing.whole()
         else:
             found = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
@@ -117,7 +117,7 @@ def reproduction(proof: CodeProof) -> str:
     assert outcome is not None, "the proof is refuted"
     assert outcome.counterexample is not None, "so is this obligation"
     call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {outcome.name!r}"
-    lines = ["from conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
+    lines = ["from ionian.conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
     for name, value in outcome.counterexample.inputs.items():
         item = f" {name!r}: {value!r},"
         if len(lines[-1]) + len(item) > 76 and lines[-1].strip():

@@ -11,7 +11,7 @@ import struct
 import zlib
 from contextlib import contextmanager
 
-from impl.raft import Entries, MemoryStorage, StorageError
+from ionian.impl.raft import Entries, MemoryStorage, StorageError
 
 VERSION = 1
 

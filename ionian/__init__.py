@@ -26,32 +26,39 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from conformance.own_raft.harness.node import AsyncNode as AsyncNode
-    from impl.runtime.client.blocking import BlockingClient as BlockingClient
-    from impl.runtime.client.client import Client as Client
-    from impl.runtime.errors import CommandFailed as CommandFailed
-    from impl.runtime.errors import DamagedFile as DamagedFile
-    from impl.runtime.errors import DiskError as DiskError
-    from impl.runtime.errors import Diverged as Diverged
-    from impl.runtime.errors import NotApplied as NotApplied
-    from impl.runtime.errors import OutcomeUnknown as OutcomeUnknown
-    from impl.runtime.errors import Outdated as Outdated
-    from impl.runtime.errors import Overloaded as Overloaded
-    from impl.runtime.errors import ReplicaError as ReplicaError
-    from impl.runtime.errors import ResultLost as ResultLost
-    from impl.runtime.errors import Stopped as Stopped
-    from impl.runtime.errors import WrongFolder as WrongFolder
-    from impl.runtime.machine.long_work import Copy as Copy
-    from impl.runtime.machine.long_work import LongWork as LongWork
-    from impl.runtime.machine.sessions import StateMachine as StateMachine
-    from impl.runtime.network.certificates import TLS as TLS
-    from impl.runtime.network.discovery import discover as discover
-    from impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
-    from impl.runtime.replica.replica import Replica as Replica
-    from impl.runtime.replica.salvaging import salvage as salvage
-    from impl.runtime.replica.status import Status as Status
-    from impl.runtime.roster import Lease as Lease
-    from impl.runtime.testing.simulated import assert_replicates as assert_replicates
+    from ionian.conformance.own_raft.harness.node import AsyncNode as AsyncNode
+    from ionian.impl.runtime.client.blocking import BlockingClient as BlockingClient
+    from ionian.impl.runtime.client.client import Client as Client
+    from ionian.impl.runtime.errors import CommandFailed as CommandFailed
+    from ionian.impl.runtime.errors import DamagedFile as DamagedFile
+    from ionian.impl.runtime.errors import DiskError as DiskError
+    from ionian.impl.runtime.errors import Diverged as Diverged
+    from ionian.impl.runtime.errors import NotApplied as NotApplied
+    from ionian.impl.runtime.errors import OutcomeUnknown as OutcomeUnknown
+    from ionian.impl.runtime.errors import Outdated as Outdated
+    from ionian.impl.runtime.errors import Overloaded as Overloaded
+    from ionian.impl.runtime.errors import ReplicaError as ReplicaError
+    from ionian.impl.runtime.errors import ResultLost as ResultLost
+    from ionian.impl.runtime.errors import Stopped as Stopped
+    from ionian.impl.runtime.errors import WrongFolder as WrongFolder
+    from ionian.impl.runtime.machine.long_work import Copy as Copy
+    from ionian.impl.runtime.machine.long_work import LongWork as LongWork
+    from ionian.impl.runtime.machine.sessions import StateMachine as StateMachine
+    from ionian.impl.runtime.network.certificates import TLS as TLS
+    from ionian.impl.runtime.network.discovery import discover as discover
+    from ionian.impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
+    from ionian.impl.runtime.replica.replica import Replica as Replica
+    from ionian.impl.runtime.replica.salvaging import salvage as salvage
+    from ionian.impl.runtime.replica.status import Status as Status
+    from ionian.impl.runtime.roster import Lease as Lease
+    from ionian.impl.runtime.testing.simulated import assert_replicates as assert_replicates
+    from ionian.model_check.explore.check import Result as Result
+    from ionian.model_check.explore.check import check as check
+    from ionian.model_check.explore.refine import refine as refine
+    from ionian.model_check.explore.simulate import Simulation as Simulation
+    from ionian.model_check.explore.simulate import simulate as simulate
+    from ionian.model_check.explore.state_graph import state_graph as state_graph
+    from ionian.model_check.shared.running.trace import Trace as Trace
     from ionian.report.own_raft import assert_conforms as assert_conforms
     from ionian.report.proving import ProofResult as ProofResult
     from ionian.report.proving import assert_progress as assert_progress
@@ -59,14 +66,7 @@ if TYPE_CHECKING:
     from ionian.report.proving import prove as prove
     from ionian.report.proving import prove_impl as prove_impl
     from ionian.report.testing import assert_holds as assert_holds
-    from model_check.behaviour.trace import Trace as Trace
-    from model_check.explore.check import Result as Result
-    from model_check.explore.check import check as check
-    from model_check.explore.refine import refine as refine
-    from model_check.explore.simulate import Simulation as Simulation
-    from model_check.explore.simulate import simulate as simulate
-    from model_check.explore.state_graph import state_graph as state_graph
-    from spec.language import *  # noqa: F403  # everything that a protocol needs
+    from ionian.spec.language import *  # noqa: F403  # everything that a protocol needs
 
 _PLACES = {
     "assert_holds": "ionian.report.testing",
@@ -75,49 +75,49 @@ _PLACES = {
     "assert_proved": "ionian.report.proving",
     "prove": "ionian.report.proving",
     "prove_impl": "ionian.report.proving",
-    "Trace": "model_check.behaviour.trace",
-    "Result": "model_check.explore.check",
-    "check": "model_check.explore.check",
-    "refine": "model_check.explore.refine",
-    "Simulation": "model_check.explore.simulate",
-    "simulate": "model_check.explore.simulate",
-    "state_graph": "model_check.explore.state_graph",
+    "Trace": "ionian.model_check.shared.running.trace",
+    "Result": "ionian.model_check.explore.check",
+    "check": "ionian.model_check.explore.check",
+    "refine": "ionian.model_check.explore.refine",
+    "Simulation": "ionian.model_check.explore.simulate",
+    "simulate": "ionian.model_check.explore.simulate",
+    "state_graph": "ionian.model_check.explore.state_graph",
 }
-"""The modules that define public names. All other names come from `spec.language`."""
+"""The modules that define public names. All other names come from `ionian.spec.language`."""
 
 _RUNTIME = {
-    "CommandFailed": "impl.runtime.errors",
-    "DamagedFile": "impl.runtime.errors",
-    "DiskError": "impl.runtime.errors",
-    "Diverged": "impl.runtime.errors",
-    "NotApplied": "impl.runtime.errors",
-    "OutcomeUnknown": "impl.runtime.errors",
-    "Outdated": "impl.runtime.errors",
-    "Overloaded": "impl.runtime.errors",
-    "ReplicaError": "impl.runtime.errors",
-    "ResultLost": "impl.runtime.errors",
-    "Stopped": "impl.runtime.errors",
-    "WrongFolder": "impl.runtime.errors",
-    "StateMachine": "impl.runtime.machine.sessions",
-    "LongWork": "impl.runtime.machine.long_work",
-    "discover": "impl.runtime.network.discovery",
-    "TLS": "impl.runtime.network.certificates",
-    "Copy": "impl.runtime.machine.long_work",
-    "Lease": "impl.runtime.roster",
-    "Client": "impl.runtime.client.client",
-    "BlockingClient": "impl.runtime.client.blocking",
-    "BlockingReplica": "impl.runtime.replica.blocking",
-    "Replica": "impl.runtime.replica.replica",
-    "salvage": "impl.runtime.replica.salvaging",
-    "Status": "impl.runtime.replica.status",
-    "assert_replicates": "impl.runtime.testing.simulated",
+    "CommandFailed": "ionian.impl.runtime.errors",
+    "DamagedFile": "ionian.impl.runtime.errors",
+    "DiskError": "ionian.impl.runtime.errors",
+    "Diverged": "ionian.impl.runtime.errors",
+    "NotApplied": "ionian.impl.runtime.errors",
+    "OutcomeUnknown": "ionian.impl.runtime.errors",
+    "Outdated": "ionian.impl.runtime.errors",
+    "Overloaded": "ionian.impl.runtime.errors",
+    "ReplicaError": "ionian.impl.runtime.errors",
+    "ResultLost": "ionian.impl.runtime.errors",
+    "Stopped": "ionian.impl.runtime.errors",
+    "WrongFolder": "ionian.impl.runtime.errors",
+    "StateMachine": "ionian.impl.runtime.machine.sessions",
+    "LongWork": "ionian.impl.runtime.machine.long_work",
+    "discover": "ionian.impl.runtime.network.discovery",
+    "TLS": "ionian.impl.runtime.network.certificates",
+    "Copy": "ionian.impl.runtime.machine.long_work",
+    "Lease": "ionian.impl.runtime.roster",
+    "Client": "ionian.impl.runtime.client.client",
+    "BlockingClient": "ionian.impl.runtime.client.blocking",
+    "BlockingReplica": "ionian.impl.runtime.replica.blocking",
+    "Replica": "ionian.impl.runtime.replica.replica",
+    "salvage": "ionian.impl.runtime.replica.salvaging",
+    "Status": "ionian.impl.runtime.replica.status",
+    "assert_replicates": "ionian.impl.runtime.testing.simulated",
 }
 """The names for replicas. They need no package but `impl`,
 and a spec's `import *` leaves them out.
 """
 
 _OWN_RAFT = {
-    "AsyncNode": "conformance.own_raft.harness.node",
+    "AsyncNode": "ionian.conformance.own_raft.harness.node",
     "assert_conforms": "ionian.report.own_raft",
 }
 """A spec's `import *` leaves these out, too."""
@@ -137,14 +137,14 @@ def __getattr__(name: str) -> Any:
     check_packages()
     if name in _OWN_RAFT:
         return getattr(importlib.import_module(_OWN_RAFT[name]), name)
-    names = [*_PLACES, *importlib.import_module("spec.language").__all__]
+    names = [*_PLACES, *importlib.import_module("ionian.spec.language").__all__]
     if name == "__all__":
         return names
     if name not in names:
         raise AttributeError(
             f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME, *_OWN_RAFT]))}"
         )
-    return getattr(importlib.import_module(_PLACES.get(name, "spec.language")), name)
+    return getattr(importlib.import_module(_PLACES.get(name, "ionian.spec.language")), name)
 
 
 def check_packages(only: str | None = None) -> None:

@@ -4,8 +4,8 @@ from ionian import check_packages
 
 check_packages(only="impl")
 
-from impl.runtime.errors import ClaimLost  # noqa: E402  # after the check
-from impl.runtime.objects.handles import Dict, Lock, Queue  # noqa: E402  # after the check
-from impl.runtime.objects.store import Objects  # noqa: E402  # after the check
+from ionian.impl.runtime.errors import ClaimLost  # noqa: E402  # after the check
+from ionian.impl.runtime.objects.handles import Dict, Lock, Queue  # noqa: E402  # after the check
+from ionian.impl.runtime.objects.store import Objects  # noqa: E402  # after the check
 
 __all__ = ["ClaimLost", "Dict", "Lock", "Objects", "Queue"]

@@ -13,7 +13,7 @@ this. So the protocol is still that of `spec/raft.py`.
 
 Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each
 obligation uses. `ionian prove` uses it only to decide what to try first: every obligation is
-discharged again in every run. `python -m proofs.ledger raft` writes it anew, with as few lemmas as
+discharged again in every run. `python -m ionian.generate.ledger raft` writes it anew, with as few lemmas as
 possible. It also writes `raft.steps.json`: for each lemma that is needed, a step that goes wrong
 without it.
 
@@ -39,8 +39,8 @@ from __future__ import annotations
 
 import importlib
 
-from model_check.behaviour.specs import find_protocol
-from spec.language import Protocol, SpecError
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Protocol, SpecError
 
 OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
 """The proofs of the protocols as their papers give them."""

@@ -9,8 +9,8 @@ import itertools
 from collections.abc import Iterable
 from functools import cache
 
-from spec.language.context import QuorumSystem
-from spec.language.errors import ScopeError
+from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.errors import ScopeError
 
 
 @cache

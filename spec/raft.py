@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from enum import Enum
 
-from spec.language import (
+from ionian.spec.abstract.replicated_log import Entry, Index, ReplicatedLog, Term, Value
+from ionian.spec.language import (
     History,
     Map,
     Option,
@@ -36,7 +37,6 @@ from spec.language import (
     require,
     witness,
 )
-from spec.replicated_log import Entry, Index, ReplicatedLog, Term, Value
 
 
 class Node(Sort):
@@ -713,7 +713,7 @@ class Raft(Protocol):
 
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether supporters are a quorum."""
-        # In Figure 2 all nodes have the same quorums. `spec/members.py` replaces this method.
+        # In Figure 2 all nodes have the same quorums. `spec/raft_family/members.py` replaces this method.
         return is_quorum(supporters, Node)
 
     # --- Refinement

@@ -4,7 +4,7 @@ several tests go on from there.
 
 from __future__ import annotations
 
-from spec.language import Protocol, State, Step
+from ionian.spec.language import Protocol, State, Step
 
 TWO_LEADERS_AND_THE_FIRST_AGAIN = """
     timeout(n=n1)

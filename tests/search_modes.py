@@ -9,12 +9,12 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
-from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.searching import engine
-from model_check.explore.parts import search
-from model_check.explore.parts.part import Part
-from spec.language import Protocol
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.native.searching import engine
+from ionian.model_check.explore.parts import search
+from ionian.model_check.explore.parts.part import Part
+from ionian.spec.language import Protocol
 
 compiled_once = functools.lru_cache(maxsize=8)(engine.Compiled)
 

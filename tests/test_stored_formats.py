@@ -8,8 +8,8 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.cli.protocols import read_trace
-from model_check.prove import ledger
-from proofs.voting import VotingProof
+from ionian.model_check.prove import ledger
+from ionian.proofs.paxos.voting.proof import VotingProof
 
 STORED = Path(__file__).parent / "data" / "stored" / "b66f991"
 

@@ -16,7 +16,7 @@ def test_tests_that_plant_mistakes_are_not_in_the_first_tier():
 def test_nor_are_those_that_use_a_name_which_no_release_has_promised(tmp_path):
     for name, is_inner in [("Raft", False), ("election", True), ("(\n  Role,\n  LIMIT\n)", True)]:
         file = tmp_path / f"test_{len(name)}.py"
-        file.write_text(f"from impl.raft import {name}\n")
+        file.write_text(f"from ionian.impl.raft import {name}\n")
         assert knows_the_inside(file) == is_inner
     replication = ROOT / "tests/impl/raft/test_replication.py"
     assert not knows_the_inside(replication)

@@ -17,8 +17,8 @@ from pathlib import Path
 
 from benchmarks.mutation import trial
 from benchmarks.page import ROOT, BenchmarkError, table
-from conformance.campaign import SEEDS
-from model_check.behaviour.wording import counted
+from ionian.conformance.campaign import SEEDS
+from ionian.model_check.shared.words.wording import counted
 
 RESULTS = Path(__file__).with_name("results.json")
 SURVIVORS = Path(__file__).with_name("survivors.toml")

@@ -61,7 +61,7 @@ def _try_here(seeds: range) -> Trial:
     gc.set_threshold(100_000)
     resource.setrlimit(resource.RLIMIT_DATA, (_MEMORY, _MEMORY))
     try:
-        from conformance import campaign  # noqa: PLC0415  # a mutant may fail at its import
+        from ionian.conformance import campaign  # noqa: PLC0415  # a mutant may fail at its import
 
         for seed in seeds:
             signal.setitimer(signal.ITIMER_PROF, _SECONDS_FOR_A_SEED)

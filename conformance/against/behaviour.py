@@ -9,23 +9,23 @@ from dataclasses import dataclass, field, fields, replace
 from functools import partial
 from typing import Any, ClassVar
 
-from conformance import raft
-from conformance.against.probes import Probes
-from conformance.against.tapes.recording import Recording
-from conformance.against.tapes.tape import Extent
-from conformance.against.twins import Difference, Obstacle, OldCode, Twins
-from conformance.explaining.shorten import shorten
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.outcome import Failure, Outcome
-from conformance.making.play import Play
-from conformance.making.runs import Runs
-from impl.host import Host
-from impl.host.events import Event, Observer
-from impl.host.host import CommandLog, StateMachine
-from impl.raft.messages import Message
-from impl.simulation.machines import Sessions
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import OBJECTS
+from ionian.conformance import raft
+from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.tapes.recording import Recording
+from ionian.conformance.against.tapes.tape import Extent
+from ionian.conformance.against.twins import Difference, Obstacle, OldCode, Twins
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.runs import Runs
+from ionian.impl.host import Host
+from ionian.impl.host.events import Event, Observer
+from ionian.impl.host.host import CommandLog, StateMachine
+from ionian.impl.raft.messages import Message
+from ionian.impl.simulation.machines import Sessions
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import OBJECTS
 
 HASTE = 8
 """The search for a shorter run gets only a part of its usual events."""

@@ -14,19 +14,19 @@ from enum import StrEnum
 from functools import cache
 from typing import NamedTuple
 
-from conformance.against.behaviour import Behaviour, Example
-from conformance.against.changes import Target
-from conformance.against.digests import Digests
-from conformance.against.probes import Probes
-from conformance.against.tapes.cache import Cache
-from conformance.against.tapes.recording import Recording
-from conformance.against.tapes.replay import Replay
-from conformance.against.tapes.shared import Shared
-from conformance.against.tapes.tape import Extent, Marks, Tape
-from conformance.against.versions import Versions
-from conformance.making.limits import numbers_of_limits
-from conformance.making.outcome import Outcome
-from conformance.making.runs import SCRIPTED
+from ionian.conformance.against.behaviour import Behaviour, Example
+from ionian.conformance.against.changes import Target
+from ionian.conformance.against.digests import Digests
+from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.tapes.cache import Cache
+from ionian.conformance.against.tapes.recording import Recording
+from ionian.conformance.against.tapes.replay import Replay
+from ionian.conformance.against.tapes.shared import Shared
+from ionian.conformance.against.tapes.tape import Extent, Marks, Tape
+from ionian.conformance.against.versions import Versions
+from ionian.conformance.scenarios.limits import numbers_of_limits
+from ionian.conformance.scenarios.outcome import Outcome
+from ionian.conformance.scenarios.runs import SCRIPTED
 
 _ALL: Marks = -1
 _MOST_VERSIONS = 16

@@ -14,7 +14,7 @@ from functools import partial
 from itertools import pairwise
 from typing import Any
 
-from conformance.against.statements import last_name
+from ionian.conformance.against.statements import last_name
 
 _SMALL = 8
 """Where a probe cannot see the effect of a size, some run must have had one of at most this."""

@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from functools import cached_property
 
-from conformance.against.bounds import Bound, bounds_of
-from conformance.against.conditions import (
+from ionian.conformance.against.bounds import Bound, bounds_of
+from ionian.conformance.against.conditions import (
     Cases,
     comparisons_of,
     is_last_member,
@@ -23,10 +23,10 @@ from conformance.against.conditions import (
     positive,
     tests_of,
 )
-from conformance.against.exemptions import INVALID_INPUT, Exemptions, otherwise
-from conformance.against.renames import renamed_variables, renames_between
-from conformance.against.statements import Function, Statement, Version, names_in
-from conformance.against.thresholds import Thresholds
+from ionian.conformance.against.exemptions import INVALID_INPUT, Exemptions, otherwise
+from ionian.conformance.against.renames import renamed_variables, renames_between
+from ionian.conformance.against.statements import Function, Statement, Version, names_in
+from ionian.conformance.against.thresholds import Thresholds
 
 
 @dataclass(frozen=True)

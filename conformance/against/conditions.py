@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from conformance.against.renames import Renames
-from conformance.against.statements import Function, Statement, Version, last_name, names_in
+from ionian.conformance.against.renames import Renames
+from ionian.conformance.against.statements import Function, Statement, Version, last_name, names_in
 
 _OPPOSITES: dict[type[ast.cmpop], ast.cmpop] = {
     ast.NotEq: ast.Eq(),

@@ -11,13 +11,13 @@ from functools import partial
 from multiprocessing.connection import wait
 from typing import NamedTuple
 
-from conformance.against.bench import Bench, RunName, Settled
-from conformance.against.digests import digest_of
-from conformance.against.probes import Sightings
-from conformance.against.revision import Files, Revision
-from conformance.against.versions import Versions
-from conformance.campaign import IMPLEMENTATIONS
-from model_check.behaviour.workers import Worker
+from ionian.conformance.against.bench import Bench, RunName, Settled
+from ionian.conformance.against.digests import digest_of
+from ionian.conformance.against.probes import Sightings
+from ionian.conformance.against.revision import Files, Revision
+from ionian.conformance.against.versions import Versions
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.model_check.shared.process.workers import Worker
 
 _MOST_HELPERS = 3
 _FEWEST_RUNS = 300

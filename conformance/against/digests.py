@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache, cached_property
 
-from conformance.against.statements import Version, module_of
+from ionian.conformance.against.statements import Version, module_of
 
 _PLAIN_DECORATORS = {"property", "staticmethod", "classmethod"}
 _READ_LOCALS = {"locals", "vars", "dir", "eval", "exec"}

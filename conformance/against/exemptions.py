@@ -10,7 +10,7 @@ import ast
 import re
 from collections.abc import Collection, Iterator
 
-from conformance.against.statements import Function, Statement, Version, last_name, names_in
+from ionian.conformance.against.statements import Function, Statement, Version, last_name, names_in
 
 TRACING, INVALID_INPUT = "tracing", "invalid input"
 

@@ -8,14 +8,14 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack
 from typing import NamedTuple, TypeAlias
 
-from conformance.against.behaviour import Behaviour
-from conformance.against.bench import Bench, RunName, Settled, Way
-from conformance.against.crew import Crew
-from conformance.against.proof import Proof, Prover, Status
-from conformance.against.versions import Versions
-from conformance.campaign import Campaign
-from conformance.code_proofs import PROVABLE
-from model_check.behaviour.wording import abridged, counted, listed, number
+from ionian.conformance.against.behaviour import Behaviour
+from ionian.conformance.against.bench import Bench, RunName, Settled, Way
+from ionian.conformance.against.crew import Crew
+from ionian.conformance.against.proof import Proof, Prover, Status
+from ionian.conformance.against.versions import Versions
+from ionian.conformance.campaign import Campaign
+from ionian.conformance.code_proofs import PROVABLE
+from ionian.model_check.shared.words.wording import abridged, counted, listed, number
 
 PROOF_NODES = 3
 """The proof has this many nodes, unless the runs have fewer. Its paths multiply with each node."""

@@ -15,8 +15,8 @@ from importlib.machinery import ModuleSpec
 from pathlib import Path
 from types import ModuleType
 
-from conformance.against.probes import Probes
-from conformance.against.revision import Files
+from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.revision import Files
 
 _numbers = itertools.count(1)
 
@@ -44,7 +44,7 @@ class Copy(Loader):
         return f"{self._name}{dot}{rest}" if top == "impl" else module
 
     def module(self, name: str) -> ModuleType:
-        """Import a module, such as `impl.raft`. Raises whatever its code raises."""
+        """Import a module, such as `ionian.impl.raft`. Raises whatever its code raises."""
         return importlib.import_module(self._name_of(name))
 
     def as_written(self, text: str) -> str:

@@ -10,8 +10,8 @@ from typing import TypeAlias
 
 import msgspec
 
-from impl.host.events import BeginWrite, Compact, Deliver, Event, FinishWrite, Tick
-from impl.host.host import Host
+from ionian.impl.host.events import BeginWrite, Compact, Deliver, Event, FinishWrite, Tick
+from ionian.impl.host.host import Host
 
 Outputs: TypeAlias = dict[str, Sequence[object]]
 """The things that a host has put out, by a verb such as `sends`."""

@@ -16,11 +16,11 @@ from dataclasses import dataclass
 from types import CodeType, FunctionType, ModuleType
 from typing import NamedTuple, TypeVar
 
-from conformance.against.bounds import Bound
-from conformance.against.changes import Target
-from conformance.against.statements import Version
-from conformance.making.large_numbers import value_of
-from conformance.making.limits import Small, lowered_code, small_limits
+from ionian.conformance.against.bounds import Bound
+from ionian.conformance.against.changes import Target
+from ionian.conformance.against.statements import Version
+from ionian.conformance.scenarios.large_numbers import value_of
+from ionian.conformance.scenarios.limits import Small, lowered_code, small_limits
 
 T = TypeVar("T")
 

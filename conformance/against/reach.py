@@ -6,8 +6,8 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from conformance.against.changes import Changes, Target
-from conformance.against.probes import Probes
+from ionian.conformance.against.changes import Changes, Target
+from ionian.conformance.against.probes import Probes
 
 ProvedLines: TypeAlias = Callable[[str], Collection[int]]
 """The lines of a file that the proof has reached."""

@@ -6,19 +6,19 @@ import ast
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict
 
-from conformance.against import ladder
-from conformance.against.behaviour import HASTE
-from conformance.against.ladder import Ladder, Rung, Rungs
-from conformance.against.proof import Proof, Status
-from conformance.against.reach import Gap, Reach, reach_of
-from conformance.against.revision import read_revision, read_working_tree
-from conformance.against.versions import Versions, root
-from conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
-from model_check.behaviour.caveats import Caveat, naming, not_covered, obstacle
-from model_check.behaviour.progress import doing, verdict_is_known
-from model_check.behaviour.verdict import Judged
-from model_check.behaviour.wording import counted
-from spec.language import IonianError
+from ionian.conformance.against import ladder
+from ionian.conformance.against.behaviour import HASTE
+from ionian.conformance.against.ladder import Ladder, Rung, Rungs
+from ionian.conformance.against.proof import Proof, Status
+from ionian.conformance.against.reach import Gap, Reach, reach_of
+from ionian.conformance.against.revision import read_revision, read_working_tree
+from ionian.conformance.against.versions import Versions, root
+from ionian.conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
+from ionian.model_check.shared.process.progress import doing, verdict_is_known
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError
 
 PROOF_NODES = ladder.PROOF_NODES
 LEFT_OUT_OF_PROOF = "the proof leaves out"

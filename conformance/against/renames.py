@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from conformance.against.statements import Function, Version, names_in
+from ionian.conformance.against.statements import Function, Version, names_in
 
 _ANY_NAME = re.compile(r"\w+")
 _VARIABLE = re.compile(r"(?<![\w.])\w+")

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeAlias
 
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 Files: TypeAlias = Mapping[str, bytes]
 """The content of each file, by a path such as `impl/raft/log.py`."""

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from conformance.against.revision import Files
-from spec.language import IonianError
+from ionian.conformance.against.revision import Files
+from ionian.spec.language import IonianError
 
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 _BLOCKS = ("body", "handlers", "cases", "orelse", "finalbody")
@@ -62,7 +62,7 @@ class Version:
 
     Args:
         files: All files of this version.
-        package: Such as `impl.raft`.
+        package: Such as `ionian.impl.raft`.
         label: How an error names this version.
     """
 

@@ -10,8 +10,8 @@ import ast
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from conformance.against.statements import Function, Statement, Version, last_name, names_in
-from conformance.making.large_numbers import SETTINGS, value_of
+from ionian.conformance.against.statements import Function, Statement, Version, last_name, names_in
+from ionian.conformance.scenarios.large_numbers import SETTINGS, value_of
 
 _SMALLEST = 3
 """Smaller numbers are arithmetic, as in `len(voters) // 2 + 1`."""

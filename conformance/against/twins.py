@@ -9,18 +9,18 @@ from functools import cached_property
 from itertools import product
 from typing import Any, TypeVar
 
-from conformance.against.loading import Copy
-from conformance.against.outputs import Contrast, Outputs, contrast, fields_of, outputs_of
-from conformance.against.renames import Renames
-from conformance.judging.describe import describe_event
-from conformance.judging.violation import RefinementViolation
-from conformance.making.lax import Advance, relaxed
-from conformance.making.limits import numbers_of_limits, set_limit
-from conformance.making.play import Play
-from conformance.making.quorums import Weighted
-from impl.host import events
-from impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
-from impl.host.host import CommandLog, Host, StateMachine
+from ionian.conformance.against.loading import Copy
+from ionian.conformance.against.outputs import Contrast, Outputs, contrast, fields_of, outputs_of
+from ionian.conformance.against.renames import Renames
+from ionian.conformance.judges.describe import describe_event
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.scenarios.lax import Advance, relaxed
+from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
+from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.quorums import Weighted
+from ionian.impl.host import events
+from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
+from ionian.impl.host.host import CommandLog, Host, StateMachine
 
 T = TypeVar("T")
 
@@ -47,7 +47,7 @@ class OldCode:
         self.new_name, self.old_name = renames, renames.undone()
         self._copy = copy
         self.package = copy.module(package)
-        theirs = vars(copy.module("impl.host.events"))
+        theirs = vars(copy.module("ionian.impl.host.events"))
         self.events: dict[type, Callable[..., Event]] = {
             kind: theirs[self.old_name(name)]
             for name, kind in vars(events).items()
@@ -55,8 +55,8 @@ class OldCode:
         }
         """The old class for each kind of event."""
         self.events[Advance] = Advance
-        self._simulated = copy.module("impl.simulation.cluster").Cluster
-        self._quorums = copy.module("impl.paxos.quorums")
+        self._simulated = copy.module("ionian.impl.simulation.cluster").Cluster
+        self._quorums = copy.module("ionian.impl.paxos.quorums")
         self._new_package = package
 
     @cached_property

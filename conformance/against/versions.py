@@ -11,16 +11,16 @@ from functools import cached_property
 from importlib import import_module
 from pathlib import Path
 
-from conformance import IMPORTED_AT
-from conformance.against.changes import Changes
-from conformance.against.digests import digests_of, functions_in, plain_tree
-from conformance.against.loading import Copy
-from conformance.against.probes import Probes
-from conformance.against.revision import Files, Revision, read_working_tree
-from conformance.against.statements import Version, module_of
-from conformance.against.twins import OldCode
-from conformance.making.runs import Runs
-from spec.language import IonianError
+from ionian.conformance import IMPORTED_AT
+from ionian.conformance.against.changes import Changes
+from ionian.conformance.against.digests import digests_of, functions_in, plain_tree
+from ionian.conformance.against.loading import Copy
+from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.revision import Files, Revision, read_working_tree
+from ionian.conformance.against.statements import Version, module_of
+from ionian.conformance.against.twins import OldCode
+from ionian.conformance.scenarios.runs import Runs
+from ionian.spec.language import IonianError
 
 _JUDGE = ("conformance", "impl", "model_check", "proofs", "spec")
 _IN_NO_RUN = ("impl/runtime/", "impl/latency/")

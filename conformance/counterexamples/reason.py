@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
-from conformance.judging.describe import name_nodes
-from conformance.judging.violation import NOT_SENT, RefinementViolation
-from model_check.behaviour.refusal import Refusal
-from model_check.traces.reasons import rule_of
-from spec.language.values import show
-from spec.rules import BY_SPEC
-from spec.voting import Ballot
+from ionian.conformance.judges.describe import name_nodes
+from ionian.conformance.judges.violation import NOT_SENT, RefinementViolation
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.traces.reasons import rule_of
+from ionian.spec.abstract.voting import Ballot
+from ionian.spec.language.values import show
+from ionian.spec.rules import BY_SPEC
 
 SENTENCES: Final[Mapping[str, str]] = {
     **{

@@ -19,17 +19,17 @@ from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
 
-from conformance.explaining.delta_debugging import shrink
-from conformance.explaining.repeat import WRITES, Repetition, Step, renamed
-from conformance.judging.progress import Stuck
-from conformance.judging.search import brief_searches
-from conformance.making.chaos import Chaos
-from conformance.making.cluster import ScriptedCluster, hurried
-from conformance.making.limits import limits_restored
-from conformance.making.outcome import Failure
-from conformance.making.play import Move, Play
-from conformance.making.quorums import Weighted
-from conformance.making.runs import Runs
+from ionian.conformance.counterexamples.delta_debugging import shrink
+from ionian.conformance.counterexamples.repeat import WRITES, Repetition, Step, renamed
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.search import brief_searches
+from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.play import Move, Play
+from ionian.conformance.scenarios.quorums import Weighted
+from ionian.conformance.scenarios.runs import Runs
 
 _PATIENCE = 100
 """Variations stop after so many events without a gain, times the square of the shortest run's

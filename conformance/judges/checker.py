@@ -9,15 +9,20 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, TypeAlias
 
-from conformance.judging.describe import describe_event
-from conformance.judging.search import StepSearch
-from conformance.judging.violation import NO_MESSAGE, NOT_SENT, Difference, RefinementViolation
-from impl.host import events
-from model_check.behaviour.effects import place_of_change
-from model_check.behaviour.run import Run
-from spec.language import Step
-from spec.language.errors import IonianError
-from spec.language.values import show
+from ionian.conformance.judges.describe import describe_event
+from ionian.conformance.judges.search import StepSearch
+from ionian.conformance.judges.violation import (
+    NO_MESSAGE,
+    NOT_SENT,
+    Difference,
+    RefinementViolation,
+)
+from ionian.impl.host import events
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.effects import place_of_change
+from ionian.spec.language import Step
+from ionian.spec.language.errors import IonianError
+from ionian.spec.language.values import show
 
 HUGE = 1 << 40
 """A scope that no run exceeds.
@@ -65,7 +70,7 @@ class WrongEvent(Exception):
 class RefinementChecker(ABC):
     """Follows the events of an implementation with steps of its spec.
 
-    It is an observer (`impl.host.events`): call it with each event, right after the event.
+    It is an observer (`ionian.impl.host.events`): call it with each event, right after the event.
 
     Args:
         search: takes the steps.

@@ -7,12 +7,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import fields
 from typing import Any
 
-from impl.host import events
-from impl.paxos import Ballot
-from impl.raft import Entries, Members, Snapshot
-from impl.simulation import faults
-from impl.simulation.latency import SECOND
-from model_check.behaviour.wording import abridged, listed
+from ionian.impl.host import events
+from ionian.impl.paxos import Ballot
+from ionian.impl.raft import Entries, Members, Snapshot
+from ionian.impl.simulation import faults
+from ionian.impl.simulation.latency import SECOND
+from ionian.model_check.shared.words.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")

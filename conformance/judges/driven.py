@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar, Protocol
 
-from impl.host import Host
+from ionian.impl.host import Host
 
 
 class DrivenCluster(Protocol):

@@ -1,6 +1,6 @@
 """What is demanded at the end of a run, and under which faults.
 
-`impl/progress` says what is promised, and judges it. The specs of the runs have no liveness
+`impl/progress_judge` says what is promised, and judges it. The specs of the runs have no liveness
 properties, so that judge stands in for them. Each run leaves it another state and another `World`.
 
 Single-Decree Paxos has no leader. There, each node that is asked learns the chosen value.
@@ -14,13 +14,13 @@ from dataclasses import replace
 from random import Random
 from typing import Protocol
 
-from conformance.judging.driven import DrivenCluster
-from conformance.judging.subject import RunSubject, leader_of, leadership
-from conformance.judging.world import World
-from impl.paxos import Phase
-from impl.progress.judge import Judge, Stuck
-from impl.progress.operator import Operator
-from impl.progress.promise import Outage, draw_outage, within_promise
+from ionian.conformance.judges.driven import DrivenCluster
+from ionian.conformance.judges.subject import RunSubject, leader_of, leadership
+from ionian.conformance.judges.world import World
+from ionian.impl.paxos import Phase
+from ionian.impl.progress_judge.judge import Judge, Stuck
+from ionian.impl.progress_judge.operator import Operator
+from ionian.impl.progress_judge.promise import Outage, draw_outage, within_promise
 
 __all__ = [
     "PATIENCE",

@@ -15,10 +15,10 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
-from conformance.judging.describe import node_names
-from impl import multi_paxos, raft
-from impl.host import events
-from model_check.behaviour.wording import counted
+from ionian.conformance.judges.describe import node_names
+from ionian.impl import multi_paxos, raft
+from ionian.impl.host import events
+from ionian.model_check.shared.words.wording import counted
 
 
 class Reads:

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from typing import NamedTuple
 
-from conformance.judging.describe import describe_event
-from conformance.judging.violation import RefinementViolation
-from impl.host.events import Event
-from model_check.traces.monitor.logs import Prefix
-from model_check.traces.monitor.rules import Claim, Monitor
-from model_check.traces.reasons import Reason
+from ionian.conformance.judges.describe import describe_event
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.impl.host.events import Event
+from ionian.model_check.traces.monitor.logs import Prefix
+from ionian.model_check.traces.monitor.rules import Claim, Monitor
+from ionian.model_check.traces.reasons import Reason
 
 MONITORED = "monitored runs"
 """Counted in `Outcome.covered`."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from importlib import import_module
 
-from impl.host.events import Event
+from ionian.impl.host.events import Event
 
 HELD = "invariant of the proof"
 """Counted in `Outcome.covered`."""

@@ -6,12 +6,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conformance.judging.driven import DrivenCluster
-from conformance.judging.views import describe_node
-from conformance.judging.world import World
-from impl.progress.promise import Link, Outage, Promise, decides
-from impl.progress.subject import Leadership, Request
-from impl.raft import Members
+from ionian.conformance.judges.driven import DrivenCluster
+from ionian.conformance.judges.views import describe_node
+from ionian.conformance.judges.world import World
+from ionian.impl.progress_judge.promise import Link, Outage, Promise, decides
+from ionian.impl.progress_judge.subject import Leadership, Request
+from ionian.impl.raft import Members
 
 _ROUNDS = 16
 """In one tick, messages can be written and delivered this many times."""
@@ -68,7 +68,7 @@ class RunSubject:
             for link in self.cluster.links:
                 self.cluster.cut(*link)
 
-    # --- What the judge asks (`impl/progress/subject.py`)
+    # --- What the judge asks (`impl/progress_judge/subject.py`)
 
     async def suffer(self, outage: Outage) -> None:
         """Let these faults last, and end all others."""

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from conformance.judging.describe import describe_ballot, describe_members, node_names
-from impl import multi_paxos, raft
-from impl.host import Host, LogHost
-from impl.host.paxos_host import PaxosNode
-from impl.multi_paxos.leadership import Leadership
-from impl.paxos import Phase
+from ionian.conformance.judges.describe import describe_ballot, describe_members, node_names
+from ionian.impl import multi_paxos, raft
+from ionian.impl.host import Host, LogHost
+from ionian.impl.host.paxos_host import PaxosNode
+from ionian.impl.multi_paxos.leadership import Leadership
+from ionian.impl.paxos import Phase
 
 
 def describe_node(n: int, host: Host) -> list[str]:

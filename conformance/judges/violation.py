@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
 
-from conformance.judging.search import CloseStep
-from model_check.behaviour.refusal import Refusal
-from model_check.traces.reasons import Reason, wrong_fields
-from spec.language.values import show
-from spec.voting import Ballot
+from ionian.conformance.judges.search import CloseStep
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.traces.reasons import Reason, wrong_fields
+from ionian.spec.abstract.voting import Ballot
+from ionian.spec.language.values import show
 
 NO_MESSAGE = "no such message"
 """Stands for a message that the spec has not sent."""

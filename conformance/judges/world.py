@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, fields, replace
 
-from impl.progress.judge import describe_cuts, saying
-from impl.progress.promise import Link, Outage
-from model_check.behaviour.wording import listed
+from ionian.impl.progress_judge.judge import describe_cuts, saying
+from ionian.impl.progress_judge.promise import Link, Outage
+from ionian.model_check.shared.words.wording import listed
 
 
 @dataclass(frozen=True, repr=False)

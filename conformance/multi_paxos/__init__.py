@@ -1,4 +1,4 @@
-"""Checks `impl/multi_paxos` against `spec/multi_paxos.py`.
+"""Checks `impl/multi_paxos` against `spec/paxos_family/multi_paxos.py`.
 
 - `mapping.py`: what the spec sees of a node, and the list of all that is read of it.
 - `checker.py`: what is demanded besides the spec: the order in which commands are applied, reads,
@@ -10,6 +10,6 @@ The steps of the spec for an event are those of Paxos, for each slot:
 runs, with the moves of `moves.py`.
 """
 
-from conformance.multi_paxos.cluster import Cluster, MultiPaxosCluster
+from ionian.conformance.multi_paxos.cluster import Cluster, MultiPaxosCluster
 
 __all__ = ["Cluster", "MultiPaxosCluster"]

@@ -1,4 +1,4 @@
-"""Checks a Multi-Paxos cluster against `spec/multi_paxos.py`, event by event.
+"""Checks a Multi-Paxos cluster against `spec/paxos_family/multi_paxos.py`, event by event.
 
 `mapping.py` says what the spec sees of a node, and `conformance/paxos/acceptors.py` which steps an
 event is, and why no mistake can hide. The spec knows neither clients nor what a node learns. So the
@@ -10,7 +10,7 @@ checker demands more of a node:
 - *Commands are applied in the order of their slots, each once, none skipped*, and each is the one
   that was chosen. After a restart the state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
-- *A read covers everything that was chosen when it arrived* (`conformance/judging/reads.py`).
+- *A read covers everything that was chosen when it arrived* (`conformance/judges/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
 - *Election timers and CheckQuorum keep their bounds* (`timers.py`).
 
@@ -25,26 +25,26 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from conformance.judging.checker import HUGE, Cells, WrongEvent
-from conformance.judging.reads import Reads
-from conformance.judging.violation import sent_before_written
-from conformance.multi_paxos.leases import Leases
-from conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
-from conformance.multi_paxos.timers import ElectionTimer
-from conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
-from conformance.paxos.translation import Translation
-from impl.host import events
-from impl.multi_paxos import Commands, messages
-from impl.multi_paxos import Run as RunOfSlots
-from model_check.behaviour.run import Run
-from model_check.behaviour.wording import counted
-from spec.consensus import Value
-from spec.consensus_log import Slot
-from spec.language import Scope
-from spec.language import Step as TakenStep
-from spec.multi_paxos import Accept, LeaseGrant, MultiPaxos
-from spec.paxos import Prepare
-from spec.voting import Acceptor, Ballot
+from ionian.conformance.judges.checker import HUGE, Cells, WrongEvent
+from ionian.conformance.judges.reads import Reads
+from ionian.conformance.judges.violation import sent_before_written
+from ionian.conformance.multi_paxos.leases import Leases
+from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
+from ionian.conformance.multi_paxos.timers import ElectionTimer
+from ionian.conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
+from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host import events
+from ionian.impl.multi_paxos import Commands, messages
+from ionian.impl.multi_paxos import Run as RunOfSlots
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.consensus_log import Slot
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Scope
+from ionian.spec.language import Step as TakenStep
+from ionian.spec.paxos import Prepare
+from ionian.spec.paxos_family.multi_paxos import Accept, LeaseGrant, MultiPaxos
 
 SLOTS = 8
 """The number of slots in the spec at the start of a run."""

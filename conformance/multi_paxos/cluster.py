@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
-from conformance.judging.subject import RunSubject
-from conformance.making import cluster
-from conformance.multi_paxos.checker import Checker
-from impl.host import events
-from impl.multi_paxos import ProposalRefused
-from impl.progress.promise import Promise
+from ionian.conformance.judges.subject import RunSubject
+from ionian.conformance.multi_paxos.checker import Checker
+from ionian.conformance.scenarios import cluster
+from ionian.impl.host import events
+from ionian.impl.multi_paxos import ProposalRefused
+from ionian.impl.progress_judge.promise import Promise
 
 _ROOM = 1_000
 """Steady writes need so many open slots. They fill them while a leader waits for its lease."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.making.duties import demand
-from conformance.making.runs import with_settings
-from conformance.making.situations import reboot, tell
-from conformance.multi_paxos.cluster import MultiPaxosCluster
-from conformance.multi_paxos.moves import ask, lead
+from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.multi_paxos.moves import ask, lead
+from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.situations import reboot, tell
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR

@@ -1,4 +1,4 @@
-"""What the checker of Multi-Paxos sees of a node, in the words of `spec/multi_paxos.py`.
+"""What the checker of Multi-Paxos sees of a node, in the words of `spec/paxos_family/multi_paxos.py`.
 
 The spec has a variable for each of these:
 
@@ -17,16 +17,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Protocol, TypeAlias
 
-from conformance.judging.checker import Cells, WrongEvent
-from conformance.judging.describe import describe_ballot
-from conformance.paxos.translation import Translation
-from impl.multi_paxos import MemoryStorage, Ready, Vote, messages
-from impl.multi_paxos import Run as RunOfSlots
-from impl.simulation.disk import Disk
-from spec.consensus_log import Slot
-from spec.multi_paxos import Accept, Accepted, LeaseGrant, Promise, Time
-from spec.paxos import Prepare, Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.conformance.judges.checker import Cells, WrongEvent
+from ionian.conformance.judges.describe import describe_ballot
+from ionian.conformance.paxos.translation import Translation
+from ionian.impl.multi_paxos import MemoryStorage, Ready, Vote, messages
+from ionian.impl.multi_paxos import Run as RunOfSlots
+from ionian.impl.simulation.disk import Disk
+from ionian.spec.abstract.consensus_log import Slot
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.paxos import Prepare, Proposal
+from ionian.spec.paxos_family.multi_paxos import Accept, Accepted, LeaseGrant, Promise, Time
 
 SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted | LeaseGrant
 

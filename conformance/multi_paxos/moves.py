@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from conformance.making.duties import demand
-from conformance.making.situations import tell
-from conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.situations import tell
 
 MOST_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""

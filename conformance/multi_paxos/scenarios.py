@@ -9,15 +9,15 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.judging.progress import World
-from conformance.making.duties import DUTIES, demand_backpressure
-from conformance.making.runs import Runs, with_settings
-from conformance.making.situations import SITUATIONS, pass_time, reboot, tell
-from conformance.multi_paxos.cluster import MultiPaxosCluster
-from conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
-from conformance.multi_paxos.moves import MOST_TICKS, ask, lead
-from conformance.multi_paxos.timers import RESTARTS
-from spec.multi_paxos import MultiPaxos
+from ionian.conformance.judges.progress import World
+from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
+from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead
+from ionian.conformance.multi_paxos.timers import RESTARTS
+from ionian.conformance.scenarios.duties import DUTIES, demand_backpressure
+from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.situations import SITUATIONS, pass_time, reboot, tell
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}
 """Short election timeouts, and any candidate gets promises."""

@@ -11,9 +11,9 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 
 from __future__ import annotations
 
-from conformance.judging.checker import WrongEvent
-from impl.host import events
-from impl.multi_paxos import Config, Node, Role, messages
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.impl.host import events
+from ionian.impl.multi_paxos import Config, Node, Role, messages
 
 MUST_NOT = "Only a ballot that no promise forbids, or a new role, delays an election."
 MUST = "A follower that has voted for its leader waits for an election timeout."

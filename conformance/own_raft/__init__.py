@@ -1,4 +1,4 @@
-"""Checks a user's own Raft against `spec/any_raft.py`, in this process.
+"""Checks a user's own Raft against `spec/raft_family/any_raft.py`, in this process.
 
 docs/check-your-own-raft.md shows how to use it.
 
@@ -12,7 +12,7 @@ and the state machine (`applied.py`). `cluster.py`, `runs.py` and `situations.py
 `subject.py` shows them to the judge of progress.
 """
 
-from conformance.own_raft.cluster import Cluster, OwnRaftCluster
-from conformance.own_raft.node import ConnectedNode, Disk, MakeNode, Message, Node
+from ionian.conformance.own_raft.cluster import Cluster, OwnRaftCluster
+from ionian.conformance.own_raft.node import ConnectedNode, Disk, MakeNode, Message, Node
 
 __all__ = ["Cluster", "ConnectedNode", "Disk", "MakeNode", "Message", "Node", "OwnRaftCluster"]

@@ -5,7 +5,7 @@ returned. So there is one judge for other people's Rafts, whether they run in th
 a file. Here it sees the whole log after each event, not only its last entry.
 
 **Correct Rafts differ.** One leader repeats what a follower already has, another sends an older
-commit index; one follower commits later than it may. None of this can do harm. `spec/any_raft.py`
+commit index; one follower commits later than it may. None of this can do harm. `spec/raft_family/any_raft.py`
 has a step for each, and the explorer has checked that all properties of Raft hold with them.
 """
 
@@ -14,18 +14,18 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from conformance.judging.describe import describe_event
-from conformance.judging.safety import MONITORED, NodeFacts, Safety
-from conformance.judging.violation import RefinementViolation
-from conformance.own_raft.applied import APPLIED, Applied
-from conformance.own_raft.following import FollowedNode
-from conformance.own_raft.host import Host
-from conformance.own_raft.values import Moment
-from impl.host import events
-from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.reasons import Reason
-from model_check.traces.verdict import TraceMismatch
-from spec.language.errors import IonianError
+from ionian.conformance.judges.describe import describe_event
+from ionian.conformance.judges.safety import MONITORED, NodeFacts, Safety
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft.applied import APPLIED, Applied
+from ionian.conformance.own_raft.following import FollowedNode
+from ionian.conformance.own_raft.host import Host
+from ionian.conformance.own_raft.values import Moment
+from ionian.impl.host import events
+from ionian.model_check.traces.ionian.checker import TraceChecker
+from ionian.model_check.traces.reasons import Reason
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.language.errors import IonianError
 
 
 class Checker:

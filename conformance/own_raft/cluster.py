@@ -6,19 +6,19 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
-from conformance.judging.describe import node_names
-from conformance.judging.progress import Stuck, World, draw_world
-from conformance.making import cluster
-from conformance.own_raft.applied import refuse_rewritten
-from conformance.own_raft.checker import Checker
-from conformance.own_raft.host import ConnectionChanged, Host
-from conformance.own_raft.lives import begin_run
-from conformance.own_raft.loading import load
-from conformance.own_raft.node import ConnectedNode
-from conformance.own_raft.output import Transcript
-from conformance.own_raft.subject import Flooded, OwnSubject
-from impl.host import events
-from model_check.traces.ionian.lines import Header
+from ionian.conformance.judges.describe import node_names
+from ionian.conformance.judges.progress import Stuck, World, draw_world
+from ionian.conformance.own_raft.applied import refuse_rewritten
+from ionian.conformance.own_raft.checker import Checker
+from ionian.conformance.own_raft.host import ConnectionChanged, Host
+from ionian.conformance.own_raft.lives import begin_run
+from ionian.conformance.own_raft.loading import load
+from ionian.conformance.own_raft.node import ConnectedNode
+from ionian.conformance.own_raft.output import Transcript
+from ionian.conformance.own_raft.subject import Flooded, OwnSubject
+from ionian.conformance.scenarios import cluster
+from ionian.impl.host import events
+from ionian.model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
 """After the faults of a run, clients wait for so many ticks."""
@@ -46,7 +46,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         seed: of Python's own `random`, which the nodes may use.
         settings: `make_node` names the function that makes a node: `module:function` or
             `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
-            restarts does not hide all others. With `progress=True`, the judge of `impl/progress`
+            restarts does not hide all others. With `progress=True`, the judge of `impl/progress_judge`
             takes the place of the milder one here.
     """
 

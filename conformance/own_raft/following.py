@@ -14,17 +14,17 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from conformance.judging.describe import describe_message
-from conformance.own_raft.unwritten import Unwritten
-from conformance.own_raft.values import Moment, Sent
-from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.ionian.lines import Line, Message, Shown, ShownEntry
-from model_check.traces.ionian.reasons import APPENDS
-from model_check.traces.ionian.steps import HANDLERS, REPLY_KINDS
-from model_check.traces.raft_rules import COMMIT_RISES, LOG_FROM_LEADER
-from model_check.traces.reasons import commit_falls
-from model_check.traces.verdict import TraceMismatch
-from spec.replicated_log import Entry
+from ionian.conformance.judges.describe import describe_message
+from ionian.conformance.own_raft.unwritten import Unwritten
+from ionian.conformance.own_raft.values import Moment, Sent
+from ionian.model_check.traces.ionian.checker import TraceChecker
+from ionian.model_check.traces.ionian.lines import Line, Message, Shown, ShownEntry
+from ionian.model_check.traces.ionian.reasons import APPENDS
+from ionian.model_check.traces.ionian.steps import HANDLERS, REPLY_KINDS
+from ionian.model_check.traces.raft_rules import COMMIT_RISES, LOG_FROM_LEADER
+from ionian.model_check.traces.reasons import commit_falls
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Entry
 
 _REPLY_TO = {"request_vote": "vote_reply", "append_entries": "append_reply"}
 

@@ -10,14 +10,14 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
-from conformance.own_raft.harness.node import AsyncNode
-from conformance.own_raft.limits import limits_refused
-from conformance.own_raft.node import Disk, MakeNode, Node
-from conformance.own_raft.output import Transcript, Voice
-from conformance.own_raft.values import Moment, Reader, Sent, unpacked
-from impl.host import events, host
-from model_check.traces.ionian.lines import Header, ShownEntry
-from spec.language.errors import IonianError
+from ionian.conformance.own_raft.harness.node import AsyncNode
+from ionian.conformance.own_raft.limits import limits_refused
+from ionian.conformance.own_raft.node import Disk, MakeNode, Node
+from ionian.conformance.own_raft.output import Transcript, Voice
+from ionian.conformance.own_raft.values import Moment, Reader, Sent, unpacked
+from ionian.impl.host import events, host
+from ionian.model_check.traces.ionian.lines import Header, ShownEntry
+from ionian.spec.language.errors import IonianError
 
 _DEFENCES = ("pre_vote", "check_quorum")
 """A node may set these attributes to False. `--progress` then cuts fewer links."""

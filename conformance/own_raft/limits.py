@@ -7,10 +7,10 @@ import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from conformance.own_raft.node import Disk
-from conformance.own_raft.values import is_users
-from model_check.behaviour.explain import shown_place
-from spec.language.errors import IonianError
+from ionian.conformance.own_raft.node import Disk
+from ionian.conformance.own_raft.values import is_users
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.spec.language.errors import IonianError
 
 
 @contextmanager

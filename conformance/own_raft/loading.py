@@ -9,9 +9,9 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
-from conformance.own_raft.limits import limits_refused
-from conformance.own_raft.node import MakeNode
-from spec.language.errors import IonianError, nearest_or
+from ionian.conformance.own_raft.limits import limits_refused
+from ionian.conformance.own_raft.node import MakeNode
+from ionian.spec.language.errors import IonianError, nearest_or
 
 _given: dict[str, MakeNode] = {}
 

@@ -9,18 +9,18 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
-from conformance.making.cluster import hurried
-from conformance.making.outcome import Outcome
-from conformance.making.play import Play
-from conformance.making.runs import Runs
-from conformance.own_raft.applied import APPLIED
-from conformance.own_raft.cluster import OwnRaftCluster
-from conformance.own_raft.following import Entangled
-from conformance.own_raft.lives import one_run_at_a_time
-from conformance.own_raft.situations import SITUATIONS
-from conformance.own_raft.values import described
-from spec.any_raft import AnyRaft
-from spec.language.errors import IonianError
+from ionian.conformance.own_raft.applied import APPLIED
+from ionian.conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.own_raft.following import Entangled
+from ionian.conformance.own_raft.lives import one_run_at_a_time
+from ionian.conformance.own_raft.situations import SITUATIONS
+from ionian.conformance.own_raft.values import described
+from ionian.conformance.scenarios.cluster import hurried
+from ionian.conformance.scenarios.outcome import Outcome
+from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.runs import Runs
+from ionian.spec.language.errors import IonianError
+from ionian.spec.raft_family.any_raft import AnyRaft
 
 _ENTANGLED = "entangled runs"
 _LONGEST_TIMEOUT = 150

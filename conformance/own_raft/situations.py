@@ -5,9 +5,9 @@ Nobody can make their batches small, so these take many entries.
 
 from __future__ import annotations
 
-from conformance.making import situations
-from conformance.making.situations import elect_among, propose_many, reboot, rest, talk
-from conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.scenarios import situations
+from ionian.conformance.scenarios.situations import elect_among, propose_many, reboot, rest, talk
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""

@@ -7,11 +7,11 @@ from dataclasses import replace
 from itertools import combinations
 from typing import Protocol
 
-from conformance.judging.driven import DrivenCluster
-from conformance.judging.subject import RunSubject
-from conformance.judging.world import World
-from conformance.own_raft.host import Host
-from impl.progress.promise import Outage, Promise
+from ionian.conformance.judges.driven import DrivenCluster
+from ionian.conformance.judges.subject import RunSubject
+from ionian.conformance.judges.world import World
+from ionian.conformance.own_raft.host import Host
+from ionian.impl.progress_judge.promise import Outage, Promise
 
 _ELECTION_TICKS = 20
 """The manual asks for election timeouts of at most about so many ticks."""

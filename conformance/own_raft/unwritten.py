@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from conformance.own_raft.values import Moment
-from model_check.traces.ionian.lines import Message, ShownEntry
+from ionian.conformance.own_raft.values import Moment
+from ionian.model_check.traces.ionian.lines import Message, ShownEntry
 
 
 class _Vote(NamedTuple):

@@ -14,12 +14,19 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
 from typing import Any, Final
 
-from conformance.own_raft.node import ATTRIBUTES, METHODS
-from impl.raft import Entries
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.input_lines import BadLine
-from model_check.traces.ionian.lines import MESSAGES, Decoder, Header, Message, Shown, ShownEntry
-from spec.language.errors import IonianError, nearest_or, short_path
+from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
+from ionian.impl.raft import Entries
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.traces.ionian.lines import (
+    MESSAGES,
+    Decoder,
+    Header,
+    Message,
+    Shown,
+    ShownEntry,
+)
+from ionian.spec.language.errors import IonianError, nearest_or, short_path
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""

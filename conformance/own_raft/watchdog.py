@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-from conformance.own_raft.output import present_event
-from conformance.own_raft.values import is_users
-from model_check.behaviour.explain import shown_place
-from spec.language.errors import IonianError
+from ionian.conformance.own_raft.output import present_event
+from ionian.conformance.own_raft.values import is_users
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.spec.language.errors import IonianError
 
 SECONDS = 5
 """Of processor time, so neither a busy machine nor a debugger ends an event."""

@@ -8,6 +8,6 @@
 - `cluster.py` and `scenarios.py`: the runs.
 """
 
-from conformance.paxos.cluster import Cluster, PaxosCluster
+from ionian.conformance.paxos.cluster import Cluster, PaxosCluster
 
 __all__ = ["Cluster", "PaxosCluster"]

@@ -36,7 +36,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeAlias
 
-from conformance.judging.checker import (
+from ionian.conformance.judges.checker import (
     Cells,
     RefinementChecker,
     Sent,
@@ -46,21 +46,21 @@ from conformance.judging.checker import (
     different_cells,
     key_of,
 )
-from conformance.judging.search import StepSearch
-from conformance.judging.violation import (
+from ionian.conformance.judges.search import StepSearch
+from ionian.conformance.judges.violation import (
     NO_MESSAGE,
     NOT_SENT,
     Difference,
     sent_before_written,
     wrong_message,
 )
-from conformance.paxos.translation import Translation
-from impl.host import events
-from model_check.behaviour.run import Run
-from model_check.traces.reasons import Reason
-from spec.language import Step as TakenStep
-from spec.paxos import Prepare
-from spec.voting import Acceptor, Ballot
+from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host import events
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.reasons import Reason
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Step as TakenStep
+from ionian.spec.paxos import Prepare
 
 Step: TypeAlias = tuple[Ballot, str, Any]
 """A ballot, an action, and the message that it sends (by a proposer) or answers

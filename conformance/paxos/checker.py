@@ -10,16 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from conformance.judging.checker import HUGE, WrongEvent
-from conformance.judging.sampling import Sampler
-from conformance.paxos.acceptors import PaxosChecker
-from conformance.paxos.mapping import CheckedNode, stored, translate
-from conformance.paxos.translation import Translation
-from impl.host import events
-from model_check.behaviour.run import Run
-from model_check.behaviour.wording import listed
-from spec.language import Scope
-from spec.paxos import Accept, Paxos
+from ionian.conformance.judges.checker import HUGE, WrongEvent
+from ionian.conformance.judges.sampling import Sampler
+from ionian.conformance.paxos.acceptors import PaxosChecker
+from ionian.conformance.paxos.mapping import CheckedNode, stored, translate
+from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host import events
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.words.wording import listed
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Accept, Paxos
 
 
 class Checker(PaxosChecker):

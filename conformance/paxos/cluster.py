@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from conformance.making import cluster
-from conformance.paxos.checker import Checker
+from ionian.conformance.paxos.checker import Checker
+from ionian.conformance.scenarios import cluster
 
 
 class PaxosCluster(cluster.ScriptedCluster):

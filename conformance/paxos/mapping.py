@@ -13,12 +13,12 @@ from __future__ import annotations
 
 from typing import Any, Protocol, TypeAlias
 
-from conformance.judging.checker import Cells
-from conformance.paxos.translation import Translation
-from impl.host.paxos_host import PaxosNode, PaxosStorage
-from impl.paxos import messages
-from impl.simulation.disk import Disk
-from spec.paxos import Accept, Accepted, Prepare, Promise
+from ionian.conformance.judges.checker import Cells
+from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host.paxos_host import PaxosNode, PaxosStorage
+from ionian.impl.paxos import messages
+from ionian.impl.simulation.disk import Disk
+from ionian.spec.paxos import Accept, Accepted, Prepare, Promise
 
 SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.judging.progress import World
-from conformance.making.runs import Runs
-from conformance.making.situations import answer, reboot, rest
-from conformance.paxos.cluster import PaxosCluster
-from impl.simulation.workload import Workload
-from spec.paxos import Paxos
+from ionian.conformance.judges.progress import World
+from ionian.conformance.paxos.cluster import PaxosCluster
+from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.situations import answer, reboot, rest
+from ionian.impl.simulation.workload import Workload
+from ionian.spec.paxos import Paxos
 
 SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 """Proposers with short timeouts."""

@@ -5,12 +5,12 @@ from __future__ import annotations
 import itertools
 from collections.abc import Collection
 
-from conformance.judging.describe import describe_ballot
-from impl import paxos as impl
-from spec.consensus import Value
-from spec.language import Set
-from spec.paxos import Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.conformance.judges.describe import describe_ballot
+from ionian.impl import paxos as impl
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Set
+from ionian.spec.paxos import Proposal
 
 
 class Translation:

@@ -1,4 +1,4 @@
-"""Checks `impl/raft` against `spec/deployed_raft.py`.
+"""Checks `impl/raft` against `spec/raft_family/deployed_raft.py`.
 
 **The spec** is Raft with more actions and none removed. They cover what implementations do beyond
 Figure 2: snapshots, a next index that is a guess, giving up leadership, a write that a crash
@@ -55,6 +55,6 @@ tells the checker of these, and of refused calls. `storage.py` tests a user's st
 `storage_faults.py`, `storage_runs.py` and `storage_sequences.py`.
 """
 
-from conformance.raft.cluster import Cluster, RaftCluster
+from ionian.conformance.raft.cluster import Cluster, RaftCluster
 
 __all__ = ["Cluster", "RaftCluster"]

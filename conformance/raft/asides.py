@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from conformance.judging.describe import describe_message
-from impl.host import events
-from impl.raft import RaftError
-from impl.raft.messages import Message
+from ionian.conformance.judges.describe import describe_message
+from ionian.impl.host import events
+from ionian.impl.raft import RaftError
+from ionian.impl.raft.messages import Message
 
 
 @dataclass(slots=True)

@@ -1,4 +1,4 @@
-"""Checks a Raft cluster against `spec/deployed_raft.py`, event by event."""
+"""Checks a Raft cluster against `spec/raft_family/deployed_raft.py`, event by event."""
 
 from __future__ import annotations
 
@@ -8,32 +8,32 @@ from functools import cache
 from operator import attrgetter
 from typing import Any
 
-from conformance.judging.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
-from conformance.judging.describe import describe_event
-from conformance.judging.safety import MONITORED, NodeFacts, Safety
-from conformance.judging.sampling import Sampler
-from conformance.judging.search import Candidates
-from conformance.judging.violation import Difference, RefinementViolation, sent_before_written
-from conformance.raft import asides
-from conformance.raft.comparison import Comparison
-from conformance.raft.crashes import count_finished, explain_crash
-from conformance.raft.mapping import NodeState, View, entries_of, snapshot_index, view_of
-from conformance.raft.offers import UNMADE
-from conformance.raft.reasons import Append, explain_differences
-from conformance.raft.rules.watch import Rules, Watch
-from conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
-from conformance.raft.translation import Translation
-from impl.host import events
-from impl.host.raft_host import RaftHost
-from impl.raft import Config, Raft, Ready, members_in, messages
-from model_check.behaviour.refusal import false_helpers
-from model_check.behaviour.run import Run
-from model_check.traces.raft_rules import CANDIDATE_YIELDS
-from model_check.traces.reasons import Reason
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, Set
-from spec.raft import Node, Role
-from spec.replicated_log import Index, Term, Value
+from ionian.conformance.judges.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
+from ionian.conformance.judges.describe import describe_event
+from ionian.conformance.judges.safety import MONITORED, NodeFacts, Safety
+from ionian.conformance.judges.sampling import Sampler
+from ionian.conformance.judges.search import Candidates
+from ionian.conformance.judges.violation import Difference, RefinementViolation, sent_before_written
+from ionian.conformance.raft import asides
+from ionian.conformance.raft.comparison import Comparison
+from ionian.conformance.raft.crashes import count_finished, explain_crash
+from ionian.conformance.raft.mapping import NodeState, View, entries_of, snapshot_index, view_of
+from ionian.conformance.raft.offers import UNMADE
+from ionian.conformance.raft.reasons import Append, explain_differences
+from ionian.conformance.raft.rules.watch import Rules, Watch
+from ionian.conformance.raft.steps import HANDLERS, NodeEvent, RaftSearch
+from ionian.conformance.raft.translation import Translation
+from ionian.impl.host import events
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Config, Raft, Ready, members_in, messages
+from ionian.model_check.shared.explaining.refusal import false_helpers
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.raft_rules import CANDIDATE_YIELDS
+from ionian.model_check.traces.reasons import Reason
+from ionian.spec.abstract.replicated_log import Index, Term, Value
+from ionian.spec.language import Scope, Set
+from ionian.spec.raft import Node, Role
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 ENDLESS = 100
 """After this many empty Readys in a row, the node is in a loop."""

@@ -8,19 +8,26 @@ from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
-from conformance.making import cluster
-from conformance.making.lax import LaxRaftCaller
-from conformance.making.play import Move
-from conformance.raft import asides, offers
-from conformance.raft.checker import Checker
-from conformance.raft.clocks import Clocks
-from conformance.raft.mapping import members_of
-from conformance.raft.subject import RaftSubject
-from impl.host import RaftHost, events
-from impl.host.host import CommandLog, Host
-from impl.progress.operator import draw_members
-from impl.raft import MemoryStorage, ProposalRefused, TraceLines, UsageError, members_in, messages
-from impl.simulation import cluster as simulation
+from ionian.conformance.raft import asides, offers
+from ionian.conformance.raft.checker import Checker
+from ionian.conformance.raft.clocks import Clocks
+from ionian.conformance.raft.mapping import members_of
+from ionian.conformance.raft.subject import RaftSubject
+from ionian.conformance.scenarios import cluster
+from ionian.conformance.scenarios.lax import LaxRaftCaller
+from ionian.conformance.scenarios.play import Move
+from ionian.impl.host import RaftHost, events
+from ionian.impl.host.host import CommandLog, Host
+from ionian.impl.progress_judge.operator import draw_members
+from ionian.impl.raft import (
+    MemoryStorage,
+    ProposalRefused,
+    TraceLines,
+    UsageError,
+    members_in,
+    messages,
+)
+from ionian.impl.simulation import cluster as simulation
 
 
 class RaftCluster(cluster.ScriptedCluster):

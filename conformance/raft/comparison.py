@@ -1,7 +1,7 @@
 """Compares a Raft cluster with the spec after each event, wherever either can have changed.
 
 An event at a node changes only this node and the messages. So does a step of the spec
-(`tests/model_check/behaviour/test_effects.py` checks it). So it is enough to compare this node, in
+(`tests/model_check/shared/test_effects.py` checks it). So it is enough to compare this node, in
 its log the positions that were written, and the messages that are new on either side.
 """
 
@@ -9,18 +9,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from conformance.judging.checker import changed_cells, unknown_messages
-from conformance.judging.violation import Difference
-from conformance.raft import mapping
-from conformance.raft.mapping import NodeState, View
-from conformance.raft.steps import NodeEvent
-from conformance.raft.translation import Translation
-from impl.raft import Ready, messages
-from model_check.behaviour.run import Run
-from model_check.behaviour.wording import counted
-from model_check.traces.ionian.given_disks import common_length
-from spec.language.values import show
-from spec.replicated_log import Entry
+from ionian.conformance.judges.checker import changed_cells, unknown_messages
+from ionian.conformance.judges.violation import Difference
+from ionian.conformance.raft import mapping
+from ionian.conformance.raft.mapping import NodeState, View
+from ionian.conformance.raft.steps import NodeEvent
+from ionian.conformance.raft.translation import Translation
+from ionian.impl.raft import Ready, messages
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.words.wording import counted
+from ionian.model_check.traces.ionian.given_disks import common_length
+from ionian.spec.abstract.replicated_log import Entry
+from ionian.spec.language.values import show
 
 UNCHANGED = 1 << 62
 _IN_VIEW = ("voted_for", "current_term", "role")

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conformance.raft.mapping import NodeState, last_index, log, node, snapshot_index
-from conformance.raft.steps import NodeEvent, RaftSearch
-from impl.raft import Entries, messages
-from model_check.traces.ionian.given_disks import common_length
-from spec.raft import AppendEntries, Role
-from spec.replicated_log import Entry, Index, Term
+from ionian.conformance.raft.mapping import NodeState, last_index, log, node, snapshot_index
+from ionian.conformance.raft.steps import NodeEvent, RaftSearch
+from ionian.impl.raft import Entries, messages
+from ionian.model_check.traces.ionian.given_disks import common_length
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+from ionian.spec.raft import AppendEntries, Role
 
 
 def count_finished(search: RaftSearch, s: NodeState, writing: Sequence[NodeEvent]) -> int:

@@ -1,23 +1,36 @@
 """What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs.
 
-See `conformance/making/duties.py`.
+See `conformance/scenarios/duties.py`.
 """
 
 from __future__ import annotations
 
 from unittest.mock import patch
 
-from conformance.judging.progress import Stuck, World, leadership
-from conformance.making.duties import DUTIES as OF_LOGS
-from conformance.making.duties import LONG, commands_in, demand, demand_backpressure, settled
-from conformance.making.runs import with_settings
-from conformance.making.situations import elect_among, pass_time, rest, round_trip, talk, tell
-from conformance.raft.cluster import RaftCluster
-from impl.raft import MemoryStorage, Raft, Snapshot
-from impl.raft.messages import InstallSnapshot
-from impl.simulation.cluster import SimulatedCluster
-from model_check.traces.raft_rules import NAMED
-from spec.raft import Node
+from ionian.conformance.judges.progress import Stuck, World, leadership
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.duties import DUTIES as OF_LOGS
+from ionian.conformance.scenarios.duties import (
+    LONG,
+    commands_in,
+    demand,
+    demand_backpressure,
+    settled,
+)
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.situations import (
+    elect_among,
+    pass_time,
+    rest,
+    round_trip,
+    talk,
+    tell,
+)
+from ionian.impl.raft import MemoryStorage, Raft, Snapshot
+from ionian.impl.raft.messages import InstallSnapshot
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.spec.raft import Node
 
 MATCH_IS_HIGHEST = (
     "A leader's matchIndex is the highest entry known to be on the follower, "

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from random import Random
 
-from conformance.judging.progress import World, leader_of
-from conformance.making.situations import rest, settle
-from conformance.making.strains import ROUNDS, reach_next_stage
-from conformance.raft.cluster import RaftCluster
-from conformance.raft.mapping import members_of
-from impl.progress.operator import draw_members
+from ionian.conformance.judges.progress import World, leader_of
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.mapping import members_of
+from ionian.conformance.scenarios.situations import rest, settle
+from ionian.conformance.scenarios.strains import ROUNDS, reach_next_stage
+from ionian.impl.progress_judge.operator import draw_members
 
 _CHANGES = 3
 

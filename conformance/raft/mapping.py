@@ -1,4 +1,4 @@
-"""The refinement mapping computes the state of `spec/deployed_raft.py` from that of a cluster.
+"""The refinement mapping computes the state of `spec/raft_family/deployed_raft.py` from that of a cluster.
 
 Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
 handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec
@@ -14,12 +14,12 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any, NamedTuple, Protocol
 
-from conformance.judging.checker import Unreadable, WrongEvent
-from conformance.raft.translation import Translation
-from impl.host.raft_host import RaftHost
-from impl.raft import Entries, Members, Role
-from spec import raft as spec
-from spec.replicated_log import Entry, Index, Term
+from ionian.conformance.judges.checker import Unreadable, WrongEvent
+from ionian.conformance.raft.translation import Translation
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Entries, Members, Role
+from ionian.spec import raft as spec
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
 
 # A pre-candidate has not started an election, so the spec sees a follower.
 ROLES = {

@@ -6,9 +6,9 @@ of these choices. A follower must be right for all of them: the next release may
 
 from __future__ import annotations
 
-from impl.host import RaftHost
-from impl.raft import Entries
-from impl.raft.messages import AppendEntries, InstallSnapshot
+from ionian.impl.host import RaftHost
+from ionian.impl.raft import Entries
+from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 
 UNMADE = "messages that Raft allows a leader, which `conformance/raft/offers.py` could not make"
 """What the report lists as not covered if a refactor has changed the fields of these messages."""

@@ -9,15 +9,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from conformance.judging.violation import Difference, wrong_message
-from conformance.raft.mapping import View
-from conformance.raft.steps import NodeEvent
-from impl.host.events import Deliver, Event
-from impl.raft import messages
-from model_check.behaviour.run import Run
-from model_check.traces import raft_rules
-from model_check.traces.raft_rules import NAMED
-from model_check.traces.reasons import (
+from ionian.conformance.judges.violation import Difference, wrong_message
+from ionian.conformance.raft.mapping import View
+from ionian.conformance.raft.steps import NodeEvent
+from ionian.impl.host.events import Deliver, Event
+from ionian.impl.raft import messages
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces import raft_rules
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.model_check.traces.reasons import (
     Reason,
     accepts_stale,
     commit_falls,
@@ -28,9 +28,9 @@ from model_check.traces.reasons import (
     term_falls,
     wrong_fields,
 )
-from spec.language import State
-from spec.raft import AppendReply, Node, Role, VoteReply
-from spec.replicated_log import Entry
+from ionian.spec.abstract.replicated_log import Entry
+from ionian.spec.language import State
+from ionian.spec.raft import AppendReply, Node, Role, VoteReply
 
 Append = messages.AppendEntries | messages.InstallSnapshot
 

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from random import Random
 
-from conformance.judging.progress import bare_majority
-from conformance.making.schedules import Action, Player
-from conformance.making.situations import reboot, rest
-from conformance.raft.cluster import RaftCluster
+from ionian.conformance.judges.progress import bare_majority
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.schedules import Action, Player
+from ionian.conformance.scenarios.situations import reboot, rest
 
 _ELECTIONS = 3
 """A candidate may need one election to learn the term, and one to get past a former leader."""

@@ -8,9 +8,20 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from conformance.judging.progress import World
-from conformance.making.runs import Runs, with_settings
-from conformance.making.situations import (
+from ionian.conformance.judges.progress import World
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.duties import DUTIES
+from ionian.conformance.raft.interruptions import interrupt_changes
+from ionian.conformance.raft.rivalries import Rivalry
+from ionian.conformance.raft.routes.follow import stored_routes
+from ionian.conformance.raft.rules.watch import OPTIONAL_CHECKS
+from ionian.conformance.raft.situations import (
+    SITUATIONS,
+    snapshot_under_way,
+    terms_ahead_of_the_longest_log,
+)
+from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.situations import (
     MOST_TICKS,
     answer,
     propose_many,
@@ -19,19 +30,8 @@ from conformance.making.situations import (
     talk,
     tell,
 )
-from conformance.raft.cluster import RaftCluster
-from conformance.raft.duties import DUTIES
-from conformance.raft.interruptions import interrupt_changes
-from conformance.raft.rivalries import Rivalry
-from conformance.raft.routes.follow import stored_routes
-from conformance.raft.rules.watch import OPTIONAL_CHECKS
-from conformance.raft.situations import (
-    SITUATIONS,
-    snapshot_under_way,
-    terms_ahead_of_the_longest_log,
-)
-from impl.raft.messages import InstallSnapshot
-from spec.deployed_raft import DeployedRaft
+from ionian.impl.raft.messages import InstallSnapshot
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 SETTINGS = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 """Short election timeouts, and no pre-votes."""

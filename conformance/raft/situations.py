@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from conformance.making.situations import SITUATIONS as OF_LOGS
-from conformance.making.situations import (
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.situations import SITUATIONS as OF_LOGS
+from ionian.conformance.scenarios.situations import (
     deposed_without_notice,
     elect_among,
     reboot,
@@ -12,8 +13,7 @@ from conformance.making.situations import (
     round_trip,
     talk,
 )
-from conformance.raft.cluster import RaftCluster
-from impl.raft.messages import InstallSnapshot
+from ionian.impl.raft.messages import InstallSnapshot
 
 
 def lose_all(c: RaftCluster, sender: int, receiver: int) -> None:

@@ -12,18 +12,18 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from conformance.judging.search import StepSearch
-from conformance.raft.mapping import NodeState, View, snapshot_index
-from conformance.raft.rules.beliefs import Belief
-from conformance.raft.translation import SpecMessage, Translation
-from impl.host.events import Deliver, Event
-from impl.raft import Entries, members_in, messages
-from model_check.behaviour.run import Run
-from model_check.traces.ionian.late_messages import is_part_of
-from model_check.traces.ionian.roles import steps_to_role
-from spec.language import Set, Window
-from spec.raft import AppendEntries, AppendReply, Node, Role, VoteReply
-from spec.replicated_log import Index, Term
+from ionian.conformance.judges.search import StepSearch
+from ionian.conformance.raft.mapping import NodeState, View, snapshot_index
+from ionian.conformance.raft.rules.beliefs import Belief
+from ionian.conformance.raft.translation import SpecMessage, Translation
+from ionian.impl.host.events import Deliver, Event
+from ionian.impl.raft import Entries, members_in, messages
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.ionian.late_messages import is_part_of
+from ionian.model_check.traces.ionian.roles import steps_to_role
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Set, Window
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Role, VoteReply
 
 LEADER = Role.LEADER
 

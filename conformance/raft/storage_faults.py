@@ -12,8 +12,15 @@ from itertools import pairwise
 from pathlib import Path
 from unittest import SkipTest
 
-from conformance.raft.storage_runs import RUNS, Run, WritableStorage, contents, new_run, state
-from impl.raft import Entries, HardState
+from ionian.conformance.raft.storage_runs import (
+    RUNS,
+    Run,
+    WritableStorage,
+    contents,
+    new_run,
+    state,
+)
+from ionian.impl.raft import Entries, HardState
 
 _FLIPS = 40
 """In each file of each run."""

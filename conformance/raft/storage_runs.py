@@ -15,7 +15,7 @@ from pathlib import Path
 from random import Random
 from typing import Any, Protocol, TypeAlias
 
-from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
+from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
 RUNS, _WRITES, _CUTS = 8, 12, 2
 """Random runs, the writes in each, and how often a crash cuts a file that a write changes."""
@@ -29,7 +29,7 @@ Files: TypeAlias = dict[str, tuple[int, bytes]]
 class WritableStorage(Storage, Protocol):
     """A storage, and the methods that write to it.
 
-    Each writes what the same method of `impl.raft.MemoryStorage` does.
+    Each writes what the same method of `ionian.impl.raft.MemoryStorage` does.
     """
 
     def set_hard_state(self, hard_state: HardState) -> None:

@@ -15,8 +15,15 @@ from pathlib import Path
 from typing import TypeAlias
 from unittest import SkipTest
 
-from conformance.raft.storage_runs import WritableStorage, Write, after_write, contents, fill, state
-from impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
+from ionian.conformance.raft.storage_runs import (
+    WritableStorage,
+    Write,
+    after_write,
+    contents,
+    fill,
+    state,
+)
+from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
 Open: TypeAlias = Callable[[Path], AbstractContextManager[WritableStorage]]
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Protocol
 
-from conformance.judging.driven import DrivenCluster
-from conformance.judging.subject import RunSubject
-from conformance.raft.mapping import members_of
-from impl.host import RaftHost
-from impl.progress.promise import Promise
-from impl.progress.quorums import ChangingQuorums
-from impl.raft import Config, Members
+from ionian.conformance.judges.driven import DrivenCluster
+from ionian.conformance.judges.subject import RunSubject
+from ionian.conformance.raft.mapping import members_of
+from ionian.impl.host import RaftHost
+from ionian.impl.progress_judge.promise import Promise
+from ionian.impl.progress_judge.quorums import ChangingQuorums
+from ionian.impl.raft import Config, Members
 
 _ROOM = 64
 """Steady writes need room for so many commands under way."""

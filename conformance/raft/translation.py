@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from typing import Protocol
 
-from conformance.judging.checker import WrongEvent
-from conformance.judging.describe import describe_members
-from impl.raft import Entries, Snapshot, members_in, messages
-from spec.language import Window
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.judges.describe import describe_members
+from ionian.impl.raft import Entries, Snapshot, members_in, messages
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import Window
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
 
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None

@@ -9,14 +9,14 @@ from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
 
-from conformance.judging.checker import RefinementChecker
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.echoes import echo
-from conformance.making.limits import limits_of
-from conformance.making.play import Move
-from conformance.making.swarm import varied
-from impl.host import events
-from impl.host.host import Host
+from ionian.conformance.judges.checker import RefinementChecker
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.echoes import echo
+from ionian.conformance.scenarios.limits import limits_of
+from ionian.conformance.scenarios.play import Move
+from ionian.conformance.scenarios.swarm import varied
+from ionian.impl.host import events
+from ionian.impl.host.host import Host
 
 _NEEDED = ("message", "write", "tick", "propose")
 """Without one of these kinds of events, nothing would happen. The others are off in some runs."""

@@ -10,14 +10,14 @@ from contextlib import contextmanager
 from random import Random
 from typing import Any, ClassVar
 
-from conformance.judging.progress import PATIENCE, Stuck, World, demand_progress, draw_world
-from conformance.judging.subject import RunSubject
-from conformance.making.lax import Advance, LaxCaller, relaxed
-from conformance.making.limits import set_limit
-from conformance.making.play import Move, Play
-from impl.host import events
-from impl.host.host import CommandLog, Host, LogHost
-from impl.simulation import cluster as simulation
+from ionian.conformance.judges.progress import PATIENCE, Stuck, World, demand_progress, draw_world
+from ionian.conformance.judges.subject import RunSubject
+from ionian.conformance.scenarios.lax import Advance, LaxCaller, relaxed
+from ionian.conformance.scenarios.limits import set_limit
+from ionian.conformance.scenarios.play import Move, Play
+from ionian.impl.host import events
+from ionian.impl.host.host import CommandLog, Host, LogHost
+from ionian.impl.simulation import cluster as simulation
 
 
 class ScriptedCluster:

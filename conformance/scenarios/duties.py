@@ -16,15 +16,22 @@ from itertools import product
 from typing import Any
 from unittest.mock import patch
 
-from conformance.judging.progress import Stuck, World, leadership
-from conformance.judging.violation import BrokenDuty
-from conformance.making.cluster import ScriptedCluster, hurried
-from conformance.making.runs import with_settings
-from conformance.making.situations import elect_among, pass_time, rest, round_trip, settle, talk
-from impl.host import LogHost
-from impl.simulation import cluster as simulation
-from model_check.behaviour.wording import listed
-from model_check.traces.reasons import Reason
+from ionian.conformance.judges.progress import Stuck, World, leadership
+from ionian.conformance.judges.violation import BrokenDuty
+from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.situations import (
+    elect_among,
+    pass_time,
+    rest,
+    round_trip,
+    settle,
+    talk,
+)
+from ionian.impl.host import LogHost
+from ionian.impl.simulation import cluster as simulation
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.traces.reasons import Reason
 
 LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""

@@ -7,7 +7,7 @@ from dataclasses import fields
 from functools import cache
 from random import Random
 
-from conformance.making.cluster import ScriptedCluster
+from ionian.conformance.scenarios.cluster import ScriptedCluster
 
 _KINDS_AT_ONCE = 3
 

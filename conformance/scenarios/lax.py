@@ -24,17 +24,17 @@ from itertools import count
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from impl.host import Host, events
-from impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
+from ionian.impl.host import Host, events
+from ionian.impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
 
 if TYPE_CHECKING:
-    from impl.host import Host as _Any
-    from impl.host import LogHost as _Log
-    from impl.host import MultiPaxosHost as _MultiPaxos
-    from impl.host import PaxosHost as _Paxos
-    from impl.host import RaftHost as _Raft
-    from impl.multi_paxos import MemoryStorage
-    from impl.paxos import Acceptor, Message, Proposer
+    from ionian.impl.host import Host as _Any
+    from ionian.impl.host import LogHost as _Log
+    from ionian.impl.host import MultiPaxosHost as _MultiPaxos
+    from ionian.impl.host import PaxosHost as _Paxos
+    from ionian.impl.host import RaftHost as _Raft
+    from ionian.impl.multi_paxos import MemoryStorage
+    from ionian.impl.paxos import Acceptor, Message, Proposer
 else:  # `--against` mixes these classes into the hosts of another revision
     _Any = _Log = _MultiPaxos = _Paxos = _Raft = object
 

@@ -18,7 +18,13 @@ from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 from typing import TypeAlias
 
-from conformance.making.large_numbers import LARGE, SETTINGS, LargeNumber, large_numbers, value_of
+from ionian.conformance.scenarios.large_numbers import (
+    LARGE,
+    SETTINGS,
+    LargeNumber,
+    large_numbers,
+    value_of,
+)
 
 Small: TypeAlias = frozenset[tuple[int, int]]
 """Pairs of a number in the code and its present value."""

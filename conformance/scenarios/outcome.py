@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from conformance.making.play import Play
+from ionian.conformance.scenarios.play import Play
 
 
 @dataclass(frozen=True)

@@ -7,14 +7,14 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from conformance.judging.describe import comment_on_event, describe_event, describe_message
-from conformance.judging.progress import Stuck, World
-from conformance.making.limits import limits_restored
-from impl.host import events
-from model_check.behaviour.trace import Trace
+from ionian.conformance.judges.describe import comment_on_event, describe_event, describe_message
+from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.impl.host import events
+from ionian.model_check.shared.running.trace import Trace
 
 if TYPE_CHECKING:
-    from conformance.making.cluster import ScriptedCluster
+    from ionian.conformance.scenarios.cluster import ScriptedCluster
 
 Move: TypeAlias = tuple[Any, ...]
 """The name of a method of a cluster, and its arguments."""
@@ -119,9 +119,9 @@ class Play:
         ]
         imports = [f"from {package} import {self.make.__name__}"]
         if any(isinstance(argument, World) for move in self.moves for argument in move):
-            imports.insert(0, "from conformance.judging.progress import World")
+            imports.insert(0, "from ionian.conformance.judges.progress import World")
         if "quorums" in self.settings:
-            imports.append("from impl.paxos import explicit, weighted")
+            imports.append("from ionian.impl.paxos import explicit, weighted")
         if scenario is not None:
             imports, lines = (
                 [*imports, f"from {scenario.__module__} import {scenario.__name__}"],

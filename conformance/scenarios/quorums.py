@@ -9,8 +9,8 @@ from random import Random
 from types import ModuleType
 from typing import cast
 
-from impl.paxos import quorums
-from impl.paxos.quorums import QuorumSystem
+from ionian.impl.paxos import quorums
+from ionian.impl.paxos.quorums import QuorumSystem
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class Weighted:
         return Weighted, (self.weights, self.listed)
 
     def made_by(self, module: ModuleType) -> QuorumSystem:
-        """The same system from some version of `impl.paxos.quorums`."""
+        """The same system from some version of `ionian.impl.paxos.quorums`."""
         if self.listed:
             return cast("QuorumSystem", module.explicit(*self._quorums()))
         return cast("QuorumSystem", module.weighted(dict(enumerate(self.weights, 1))))

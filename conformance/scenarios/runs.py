@@ -12,27 +12,27 @@ from functools import partial
 from random import Random
 from typing import Any, TypeAlias
 
-from conformance.judging.checker import RefinementChecker
-from conformance.judging.progress import bare_majority, draw_strain
-from conformance.judging.violation import BrokenDuty
-from conformance.making.chaos import Chaos, Recorder, Situation
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.limits import limits_restored
-from conformance.making.outcome import Failure, Outcome
-from conformance.making.play import Play
-from conformance.making.quorums import draw_quorums
-from conformance.making.schedules import Guide, Player, Route
-from conformance.making.situations import settle
-from conformance.making.strains import strand_leaders
-from conformance.making.successions import IMPATIENT, Successions
-from impl.host.events import Event
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.nemesis import draw_faults
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
-from model_check.behaviour.explain import shown_place
-from spec.language import Protocol
-from spec.language.errors import IonianError
+from ionian.conformance.judges.checker import RefinementChecker
+from ionian.conformance.judges.progress import bare_majority, draw_strain
+from ionian.conformance.judges.violation import BrokenDuty
+from ionian.conformance.scenarios.chaos import Chaos, Recorder, Situation
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.quorums import draw_quorums
+from ionian.conformance.scenarios.schedules import Guide, Player, Route
+from ionian.conformance.scenarios.situations import settle
+from ionian.conformance.scenarios.strains import strand_leaders
+from ionian.conformance.scenarios.successions import IMPATIENT, Successions
+from ionian.impl.host.events import Event
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.nemesis import draw_faults
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.spec.language import Protocol
+from ionian.spec.language.errors import IonianError
 
 CHAOTIC_EVENTS = 2_000
 SIMULATED_TIME = 1_000_000

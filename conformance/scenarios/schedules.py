@@ -11,11 +11,11 @@ from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
-from conformance.judging.progress import leader_of
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.echoes import echo
-from conformance.making.situations import MOST_TICKS, propose_many, reboot, rest
-from conformance.making.swarm import varied
+from ionian.conformance.judges.progress import leader_of
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.echoes import echo
+from ionian.conformance.scenarios.situations import MOST_TICKS, propose_many, reboot, rest
+from ionian.conformance.scenarios.swarm import varied
 
 _LENGTH = 40
 """The number of actions in a schedule."""

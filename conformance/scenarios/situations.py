@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Sequence
 from itertools import product
 from typing import Any
 
-from conformance.making.cluster import ScriptedCluster
+from ionian.conformance.scenarios.cluster import ScriptedCluster
 
 MOST_TICKS = 40
 """In a group with a majority, an election ends within this time."""

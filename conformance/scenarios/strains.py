@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from random import Random
 
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.situations import pass_time, rest, settle
-from conformance.making.successions import IMPATIENT
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.situations import pass_time, rest, settle
+from ionian.conformance.scenarios.successions import IMPATIENT
 
 ROUNDS = 12
 """Without faults, a change ends within so many rounds of messages."""

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from random import Random
 
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.situations import elect_among, pass_time, reboot, rest, tell
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.situations import elect_among, pass_time, reboot, rest, tell
 
 IMPATIENT = {"election_ticks": 3, "heartbeat_ticks": 1}
 """The settings of these runs."""

@@ -1,9 +1,9 @@
 """A wrong Paxos. `ionian check` finds two chosen values, and the earlier step that is to blame."""
 
 from ionian import Quorum
-from spec.consensus import Value
-from spec.paxos import Paxos
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.paxos import Paxos
 
 
 class CarelessPaxos(Paxos, variant=True):

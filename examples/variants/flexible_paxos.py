@@ -1,7 +1,7 @@
 """Flexible Paxos (Howard, Malkhi and Spiegelman, 2016)."""
 
 from ionian import Quorum, Scope, action
-from spec.paxos import Acceptor, Ballot, Paxos, Value
+from ionian.spec.paxos import Acceptor, Ballot, Paxos, Value
 
 
 class Electing(Quorum[Acceptor]):

@@ -18,11 +18,11 @@ that is checked is the host that runs. It has no clock, thread or network of its
 - `disk.py`: what a host needs of a disk, and a disk in memory whose writes a crash can tear.
 """
 
-from impl.host.disk import Disk, MemoryDisk
-from impl.host.host import CommandLog, Host, HostDown, LogHost, StateMachine
-from impl.host.multi_paxos_host import MultiPaxosHost
-from impl.host.paxos_host import PaxosHost
-from impl.host.raft_host import RaftHost
+from ionian.impl.host.disk import Disk, MemoryDisk
+from ionian.impl.host.host import CommandLog, Host, HostDown, LogHost, StateMachine
+from ionian.impl.host.multi_paxos_host import MultiPaxosHost
+from ionian.impl.host.paxos_host import PaxosHost
+from ionian.impl.host.raft_host import RaftHost
 
 __all__ = [
     "CommandLog",

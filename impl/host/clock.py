@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from math import inf, isfinite
 
-from impl.host.events import Event, Restart
+from ionian.impl.host.events import Event, Restart
 
 _NO_TIME = "a host with leases needs the time of each event; call handle(Event(..., now=ticks))"
 

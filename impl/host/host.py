@@ -11,10 +11,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import Any, Protocol
 
-from impl.host import events
-from impl.host.clock import EventClock
-from impl.host.disk import Disk
-from impl.host.events import (
+from ionian.impl.host import events
+from ionian.impl.host.clock import EventClock
+from ionian.impl.host.disk import Disk
+from ionian.impl.host.events import (
     BeginWrite,
     Deliver,
     Event,

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from math import inf
 
-from impl.host import events
-from impl.host.clock import EventClock
-from impl.host.disk import Disk, MemoryDisk
-from impl.host.host import CommandLog, LogHost, StateMachine
-from impl.multi_paxos import (
+from ionian.impl.host import events
+from ionian.impl.host.clock import EventClock
+from ionian.impl.host.disk import Disk, MemoryDisk
+from ionian.impl.host.host import CommandLog, LogHost, StateMachine
+from ionian.impl.multi_paxos import (
     Ballot,
     Config,
     ConfigError,

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from impl.host import events
-from impl.host.disk import Disk, MemoryDisk
-from impl.host.host import CommandLog, Host, StateMachine
-from impl.paxos import (
+from ionian.impl.host import events
+from ionian.impl.host.disk import Disk, MemoryDisk
+from ionian.impl.host.host import CommandLog, Host, StateMachine
+from ionian.impl.paxos import (
     Accept,
     Accepted,
     Acceptor,
@@ -22,7 +22,7 @@ from impl.paxos import (
     Proposer,
     ProposerState,
 )
-from impl.paxos.machine import Ready
+from ionian.impl.paxos.machine import Ready
 
 Write: TypeAlias = AcceptorState | ProposerState
 

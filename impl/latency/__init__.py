@@ -46,7 +46,7 @@ __all__ = [
 def __getattr__(name: str) -> object:
     """The names that an earlier release exported here."""
     if name == "study":
-        return import_module("impl.latency.study")
+        return import_module("ionian.impl.latency.study")
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     return getattr(import_module("ionian.former.latency"), name)

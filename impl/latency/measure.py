@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from impl.host.events import Event, Propose, Read
-from impl.latency.methods import Method
-from impl.latency.minimum import Deployment
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.latency import MILLISECOND, Constant, Exponential, Latency
-from impl.simulation.machines import Request
-from impl.simulation.network import Link, Way
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
+from ionian.impl.host.events import Event, Propose, Read
+from ionian.impl.latency.methods import Method
+from ionian.impl.latency.minimum import Deployment
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.latency import MILLISECOND, Constant, Exponential, Latency
+from ionian.impl.simulation.machines import Request
+from ionian.impl.simulation.network import Link, Way
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
 
 _NEVER = 1e9
 """The factor by which the clocks of nodes are slowed down that must not start an election."""

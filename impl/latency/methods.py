@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from impl.latency.minimum import (
+from ionian.impl.latency.minimum import (
     Deployment,
     commit,
     decree,

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from impl.latency.topology import Topology
+from ionian.impl.latency.topology import Topology
 
 
 @dataclass(frozen=True)

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from impl.latency.errors import LatencyError
-from impl.latency.measure import links
-from impl.latency.minimum import Deployment
-from impl.latency.topology import MICROSECONDS
-from impl.raft import Config, Role
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.latency import Constant, Exponential
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.measure import links
+from ionian.impl.latency.minimum import Deployment
+from ionian.impl.latency.topology import MICROSECONDS
+from ionian.impl.raft import Config, Role
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.latency import Constant, Exponential
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
 
 ROUND_TRIPS = 10
 """An election timeout is at least this many round trips, as etcd's documentation recommends."""

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from impl.latency.errors import LatencyError
-from impl.latency.study import Figure, Study
-from impl.latency.topology import MICROSECONDS
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.study import Figure, Study
+from ionian.impl.latency.topology import MICROSECONDS
 
 SUFFIXES = (".svg", ".png")
 

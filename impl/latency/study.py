@@ -12,11 +12,11 @@ from dataclasses import dataclass
 from types import ModuleType
 from typing import Any
 
-from impl.latency import outage
-from impl.latency.measure import measure
-from impl.latency.methods import METHODS, Method
-from impl.latency.minimum import Deployment
-from impl.latency.topology import MICROSECONDS, Topology
+from ionian.impl.latency import outage
+from ionian.impl.latency.measure import measure
+from ionian.impl.latency.methods import METHODS, Method
+from ionian.impl.latency.minimum import Deployment
+from ionian.impl.latency.topology import MICROSECONDS, Topology
 
 
 @dataclass(frozen=True)
@@ -283,7 +283,7 @@ def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dic
 
 
 class _CallableModule(ModuleType):
-    """`impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
+    """`ionian.impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
 
     def __call__(self, topology: Topology, nodes: int, settings: Settings) -> Study:
         return run_study(topology, nodes, settings)

@@ -14,7 +14,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from impl.latency.errors import LatencyError
+from ionian.impl.latency.errors import LatencyError
 
 MICROSECONDS = 1000
 """In a millisecond. All times here are whole microseconds, so that sums are exact."""

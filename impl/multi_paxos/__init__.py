@@ -60,11 +60,11 @@ Malformed messages raise MessageError and change nothing. Messages of unknown se
 and counted (`ignored_messages`). The log is kept whole: there is no compaction.
 """
 
-from impl.multi_paxos.config import Config
-from impl.multi_paxos.errors import NotLeader, Overloaded, ProposalRefused
-from impl.multi_paxos.lease import Interval, LeaseVote
-from impl.multi_paxos.log import NOOP, Commands, Log, Run, Vote
-from impl.multi_paxos.messages import (
+from ionian.impl.multi_paxos.config import Config
+from ionian.impl.multi_paxos.errors import NotLeader, Overloaded, ProposalRefused
+from ionian.impl.multi_paxos.lease import Interval, LeaseVote
+from ionian.impl.multi_paxos.log import NOOP, Commands, Log, Run, Vote
+from ionian.impl.multi_paxos.messages import (
     Accept,
     Accepted,
     Behind,
@@ -79,11 +79,11 @@ from impl.multi_paxos.messages import (
     VotedUpTo,
     WhatWasVoted,
 )
-from impl.multi_paxos.node import Node
-from impl.multi_paxos.ready import MemoryStorage, ReadState, Ready, Role
-from impl.paxos.ballot import Ballot
-from impl.paxos.errors import ConfigError, MessageError, PaxosError, UsageError
-from impl.paxos.quorums import QuorumSystem, explicit, majority, weighted
+from ionian.impl.multi_paxos.node import Node
+from ionian.impl.multi_paxos.ready import MemoryStorage, ReadState, Ready, Role
+from ionian.impl.paxos.ballot import Ballot
+from ionian.impl.paxos.errors import ConfigError, MessageError, PaxosError, UsageError
+from ionian.impl.paxos.quorums import QuorumSystem, explicit, majority, weighted
 
 __all__ = [
     "NOOP",

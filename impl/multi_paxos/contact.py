@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from impl.multi_paxos.config import Config
-from impl.multi_paxos.messages import WhatWasVoted
-from impl.multi_paxos.ready import Outbox
-from impl.multi_paxos.tally import Tally
+from ionian.impl.multi_paxos.config import Config
+from ionian.impl.multi_paxos.messages import WhatWasVoted
+from ionian.impl.multi_paxos.ready import Outbox
+from ionian.impl.multi_paxos.tally import Tally
 
 ROLL_CALL: Final = b"\xff\xff\xfe\x9d\x17\xc4 roll call"
 

@@ -1,8 +1,8 @@
-"""The errors of a node that rejects a proposal; all others are those of `impl.paxos`."""
+"""The errors of a node that rejects a proposal; all others are those of `ionian.impl.paxos`."""
 
 from __future__ import annotations
 
-from impl.paxos.errors import PaxosError
+from ionian.impl.paxos.errors import PaxosError
 
 
 class ProposalRefused(PaxosError):

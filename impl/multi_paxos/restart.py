@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from impl.multi_paxos.config import Config
-from impl.multi_paxos.lease import Clock, LeaseVoter
-from impl.multi_paxos.log import Log
-from impl.multi_paxos.ready import MemoryStorage
-from impl.paxos.ballot import Ballot
-from impl.paxos.errors import ConfigError
+from ionian.impl.multi_paxos.config import Config
+from ionian.impl.multi_paxos.lease import Clock, LeaseVoter
+from ionian.impl.multi_paxos.log import Log
+from ionian.impl.multi_paxos.ready import MemoryStorage
+from ionian.impl.paxos.ballot import Ballot
+from ionian.impl.paxos.errors import ConfigError
 
 
 def lease_voter(config: Config, storage: MemoryStorage, clock: Clock | None) -> LeaseVoter:

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from impl.progress.promise import Outage, within_promise
-from impl.progress.subject import Leadership, Subject
+from ionian.impl.progress_judge.promise import Outage, within_promise
+from ionian.impl.progress_judge.subject import Leadership, Subject
 
 _AGAIN = 30
 """A follower may pass a request to a former leader, and a transfer may fail.

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from random import Random
 
-from impl.progress.judge import Judge, names, saying
-from impl.progress.promise import decides
-from impl.raft import Members
+from ionian.impl.progress_judge.judge import Judge, names, saying
+from ionian.impl.progress_judge.promise import decides
+from ionian.impl.raft import Members
 
 _DRAWS = 20
 

@@ -8,7 +8,7 @@ from itertools import combinations
 from random import Random
 from typing import TypeAlias
 
-from impl.raft import Members
+from ionian.impl.raft import Members
 
 Link: TypeAlias = tuple[int, int]
 """A sender and a receiver."""

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from impl.host import RaftHost
-from impl.progress.promise import decides
-from impl.raft import Members, members_in
+from ionian.impl.host import RaftHost
+from ionian.impl.progress_judge.promise import decides
+from ionian.impl.raft import Members, members_in
 
 
 class ChangingQuorums:
-    """Reads the configurations off the hosts, as `is_promised_service` in `spec/candidates.py`."""
+    """Reads the configurations off the hosts, as `is_promised_service` in `spec/raft_family/candidates.py`."""
 
     def __init__(self, founders: tuple[int, ...]) -> None:
         self._committed = Members(founders)

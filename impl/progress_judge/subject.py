@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol
 
-from impl.progress.promise import Outage, Promise
-from impl.raft import Members
+from ionian.impl.progress_judge.promise import Outage, Promise
+from ionian.impl.raft import Members
 
 
 class Leadership(NamedTuple):

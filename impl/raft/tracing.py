@@ -13,7 +13,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, TypeAlias
 
 if TYPE_CHECKING:
-    from impl.raft.state import State
+    from ionian.impl.raft.state import State
 
 
 class Event(Enum):

@@ -10,7 +10,7 @@ from contextlib import closing, suppress
 from threading import Lock, Thread, current_thread
 from typing import TypeVar
 
-from impl.runtime.errors import Stopped
+from ionian.impl.runtime.errors import Stopped
 
 T = TypeVar("T")
 

@@ -8,8 +8,8 @@ from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import ExitStack, asynccontextmanager, suppress
 from typing import TypeVar
 
-from impl.runtime.system.present import system
-from impl.runtime.system.threads import last_work
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.threads import last_work
 
 T = TypeVar("T")
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from impl.host import RaftHost
-from impl.host.events import ChangeMembers
-from impl.raft import Members, ProposalRefused, Role
-from impl.simulation.clients import Run
+from ionian.impl.host import RaftHost
+from ionian.impl.host.events import ChangeMembers
+from ionian.impl.raft import Members, ProposalRefused, Role
+from ionian.impl.simulation.clients import Run
 
 
 class Operator:

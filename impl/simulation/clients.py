@@ -11,12 +11,12 @@ from collections.abc import Callable
 from random import Random
 from typing import Any, Protocol, TypeAlias
 
-from impl import multi_paxos, raft
-from impl.host.events import Event, Propose, Read
-from impl.host.host import Host
-from impl.simulation.history import Operation
-from impl.simulation.machines import Reply, Request
-from impl.simulation.workload import READS, Requests, Workload
+from ionian.impl import multi_paxos, raft
+from ionian.impl.host.events import Event, Propose, Read
+from ionian.impl.host.host import Host
+from ionian.impl.simulation.history import Operation
+from ionian.impl.simulation.machines import Reply, Request
+from ionian.impl.simulation.workload import READS, Requests, Workload
 
 Handler: TypeAlias = Callable[[int, Any], None]
 

@@ -7,15 +7,15 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any, Final, TypeAlias
 
-from impl import multi_paxos, paxos, raft
-from impl.host.events import FailureObserver, Observer
-from impl.host.host import Host, StateMachine
-from impl.host.multi_paxos_host import MultiPaxosHost
-from impl.host.paxos_host import PaxosHost
-from impl.host.raft_host import RaftHost
-from impl.raft import Tracer
-from impl.simulation.latency import MILLISECOND, Exponential, Latency
-from impl.simulation.network import Link, Way
+from ionian.impl import multi_paxos, paxos, raft
+from ionian.impl.host.events import FailureObserver, Observer
+from ionian.impl.host.host import Host, StateMachine
+from ionian.impl.host.multi_paxos_host import MultiPaxosHost
+from ionian.impl.host.paxos_host import PaxosHost
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Tracer
+from ionian.impl.simulation.latency import MILLISECOND, Exponential, Latency
+from ionian.impl.simulation.network import Link, Way
 
 Machine: TypeAlias = Callable[[], StateMachine]
 PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")

@@ -1,6 +1,6 @@
-"""Another name of `impl.host.disk.MemoryDisk`."""
+"""Another name of `ionian.impl.host.disk.MemoryDisk`."""
 
-from impl.host.disk import MemoryDisk, Storage, Write
+from ionian.impl.host.disk import MemoryDisk, Storage, Write
 
 __all__ = ["Disk", "Storage", "Write"]
 

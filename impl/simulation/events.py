@@ -1,3 +1,3 @@
-"""The former name of `impl.host.events`."""
+"""The former name of `ionian.impl.host.events`."""
 
-from impl.host.events import *  # noqa: F403  # earlier programs may import any of its names
+from ionian.impl.host.events import *  # noqa: F403  # earlier programs may import any of its names

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Protocol
 
-from impl.simulation.network import Link, Way
+from ionian.impl.simulation.network import Link, Way
 
 
 class Stage(Protocol):

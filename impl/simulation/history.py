@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from impl.simulation.faults import Fault, LastingFault
-from impl.simulation.machines import Value
+from ionian.impl.simulation.faults import Fault, LastingFault
+from ionian.impl.simulation.machines import Value
 
 
 @dataclass(slots=True)

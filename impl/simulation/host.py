@@ -1,3 +1,3 @@
-"""The former name of `impl.host.host`."""
+"""The former name of `ionian.impl.host.host`."""
 
-from impl.host.host import *  # noqa: F403  # earlier programs may import any of its names
+from ionian.impl.host.host import *  # noqa: F403  # earlier programs may import any of its names

@@ -1,3 +1,3 @@
-"""The former name of `impl.host.multi_paxos_host`."""
+"""The former name of `ionian.impl.host.multi_paxos_host`."""
 
-from impl.host.multi_paxos_host import *  # noqa: F403  # earlier programs may import any of its names
+from ionian.impl.host.multi_paxos_host import *  # noqa: F403  # earlier programs may import any of its names

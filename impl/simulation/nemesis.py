@@ -12,8 +12,8 @@ from dataclasses import replace
 from random import Random
 from typing import Any, Final
 
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import (
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import (
     ChangeMembers,
     Compact,
     Crash,
@@ -26,8 +26,8 @@ from impl.simulation.faults import (
     Transfer,
     Unreliable,
 )
-from impl.simulation.latency import MILLISECOND, SECOND, Exponential
-from impl.simulation.network import Link
+from ionian.impl.simulation.latency import MILLISECOND, SECOND, Exponential
+from ionian.impl.simulation.network import Link
 
 LENGTHS: Final = (1 * MILLISECOND, 4_000 * MILLISECOND)
 """The range for the duration of a fault. A host may be back during an election, or long

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from random import Random
 
-from impl.simulation.latency import Constant, Exponential, Latency
+from ionian.impl.simulation.latency import Constant, Exponential, Latency
 
 Way = tuple[int, int]
 """A directed link: sender and receiver."""

@@ -7,8 +7,8 @@ from heapq import heappop, heappush
 from random import Random
 from typing import Any
 
-from impl import paxos, raft
-from impl.host.events import (
+from ionian.impl import paxos, raft
+from ionian.impl.host.events import (
     BeginWrite,
     Compact,
     Crash,
@@ -22,22 +22,22 @@ from impl.host.events import (
     Tick,
     Transfer,
 )
-from impl.host.host import Host
-from impl.host.multi_paxos_host import MultiPaxosHost
-from impl.host.raft_host import RaftHost
-from impl.raft import Role, Tracer
-from impl.raft.messages import InstallSnapshot
-from impl.simulation import faults
-from impl.simulation.changes import Operator
-from impl.simulation.clients import Clients, Handler
-from impl.simulation.clocks import DriftingClock, SynchronizedClock
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import Fault, LastingFault
-from impl.simulation.history import Operation
-from impl.simulation.latency import MILLISECOND
-from impl.simulation.machines import Sessions
-from impl.simulation.network import full_mesh
-from impl.simulation.workload import OBJECTS, READS, Workload
+from ionian.impl.host.host import Host
+from ionian.impl.host.multi_paxos_host import MultiPaxosHost
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Role, Tracer
+from ionian.impl.raft.messages import InstallSnapshot
+from ionian.impl.simulation import faults
+from ionian.impl.simulation.changes import Operator
+from ionian.impl.simulation.clients import Clients, Handler
+from ionian.impl.simulation.clocks import DriftingClock, SynchronizedClock
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import Fault, LastingFault
+from ionian.impl.simulation.history import Operation
+from ionian.impl.simulation.latency import MILLISECOND
+from ionian.impl.simulation.machines import Sessions
+from ionian.impl.simulation.network import full_mesh
+from ionian.impl.simulation.workload import OBJECTS, READS, Workload
 
 _GLANCE = 100 * MILLISECOND
 """How often `serves_clients` looks at the replies."""

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from random import Random
 from typing import Final
 
-from impl.simulation.latency import MILLISECOND, Exponential, Latency
-from impl.simulation.machines import KEY_VALUE, REGISTER, Model, Value
+from ionian.impl.simulation.latency import MILLISECOND, Exponential, Latency
+from ionian.impl.simulation.machines import KEY_VALUE, REGISTER, Model, Value
 
 OBJECTS: Final[dict[str, Model]] = {"register": REGISTER, "kv": KEY_VALUE, "decree": REGISTER}
 """The objects for clients: a register and a key-value store for each key, and a register that is

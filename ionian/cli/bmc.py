@@ -9,12 +9,12 @@ import click
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import property_option, start_of, start_options
 from ionian.cli.output import Output, output_options
+from ionian.model_check.bounded.bmc import bmc as run_bmc
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import words_of_start
 from ionian.report.bounded import print_bmc
 from ionian.report.printing import console
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import words_of_start
-from model_check.bounded.bmc import bmc as run_bmc
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 
 @click.command(cls=SpecCommand)

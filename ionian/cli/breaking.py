@@ -14,26 +14,26 @@ from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
 from ionian.cli.output import after_counterexample, full_option, stats_option
 from ionian.cli.protocols import rebuild
-from ionian.report.check import kept, print_result
-from ionian.report.counterexample import print_end
-from ionian.report.printing import console, print_next, print_origin, put
-from ionian.report.search_progress import live_progress
-from model_check.behaviour.interrupts import report
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.behaviour.wording import counted, duration, summary_of
-from model_check.explore.removals import Removals
-from model_check.explore.result import Result
-from model_check.explore.rule_removal import (
+from ionian.model_check.explore.removals import Removals
+from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.rule_removal import (
     Experiment,
     RemovalResult,
     experiments_for,
     run_experiment,
     with_covering,
 )
-from spec.language import Protocol, SpecError
-from spec.language.errors import did_you_mean
-from spec.language.values import rule_id
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.shared.words.wording import counted, duration, summary_of
+from ionian.report.check import kept, print_result
+from ionian.report.counterexample import print_end
+from ionian.report.printing import console, print_next, print_origin, put
+from ionian.report.search_progress import live_progress
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.values import rule_id
 
 
 @click.command("break")

@@ -11,12 +11,12 @@ from ionian.cli.common import property_option
 from ionian.cli.files import json_option, write_json
 from ionian.cli.output import full_option
 from ionian.cli.watch import WatchableCommand
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.running.trace import spec_reference
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.printing import console
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.trace import spec_reference
-from model_check.behaviour.verdict import EXIT_STATUS
-from proofs.progress import SHIPPED, find_progress
-from spec.language import Protocol
+from ionian.shipped_proofs.progress import SHIPPED, find_progress
+from ionian.spec.language import Protocol
 
 progress_option = click.option(
     "--progress",
@@ -71,8 +71,8 @@ def _check_progress(
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive.
     """
+    from ionian.model_check.progress import checking  # noqa: PLC0415  # likewise
     from ionian.report.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
-    from model_check.progress import checking  # noqa: PLC0415  # likewise
 
     with live_line(console(stderr=True), "exploring the scope") as show:
         most = max_states or checking.MOST_STATES

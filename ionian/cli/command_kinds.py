@@ -10,16 +10,16 @@ import click
 from ionian.cli.clashes import without_clashes
 from ionian.cli.long_search import former_defaults
 from ionian.cli.protocols import QUORUMS_HELP, build
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import (
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.trace import (
     Origin,
     scope_option,
     switch_option,
 )
-from spec.language import Protocol, Scope, ScopeError
-from spec.language.errors import did_you_mean
-from spec.language.protocol import kind_names
-from spec.language.switches import switches_for
+from ionian.spec.language import Protocol, Scope, ScopeError
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.protocol import kind_names
+from ionian.spec.language.switches import switches_for
 
 
 class UsualCommand(click.Group):

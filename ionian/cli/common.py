@@ -10,14 +10,14 @@ import click
 
 from ionian.cli.files import together
 from ionian.cli.protocols import read_trace
-from model_check.behaviour.trace import (
+from ionian.model_check.explore.check import ENGINES
+from ionian.model_check.explore.reduction.messages import is_eager_by_default
+from ionian.model_check.shared.running.trace import (
     Origin,
     Trace,
     first_wrong_step,
 )
-from model_check.explore.check import ENGINES
-from model_check.explore.reduction.messages import is_eager_by_default
-from spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol
 
 # Each worker has its own buffers, some 100 MB.
 _MOST_WORKERS = 256

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import click
 
+from ionian.model_check.shared.running.trace import Trace
 from ionian.report.falls import print_falls
 from ionian.report.printing import console
-from model_check.behaviour.trace import Trace
 
 dominoes_option = click.option(
     "--dominoes/--no-dominoes",

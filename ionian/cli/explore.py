@@ -7,11 +7,11 @@ from typing import BinaryIO
 import click
 
 from ionian.cli.command_kinds import SpecCommand
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.extras import install_command
+from ionian.model_check.shared.process.progress import live_line
 from ionian.report.printing import console
-from model_check.behaviour.extras import install_command
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.specs import find_protocol
-from spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol
 
 _PORT = 8270
 

@@ -7,13 +7,13 @@ from pathlib import Path
 import click
 
 from ionian.cli.command_kinds import SpecCommand, UsualCommand
-from model_check import tla
-from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.files import check_writable, write_file
-from model_check.behaviour.nesting import blaming_nesting
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.refine import mapping_to
-from spec.language import IonianError, Protocol
+from ionian.model_check import tla
+from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.files import check_writable, write_file
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.spec.language import IonianError, Protocol
 
 
 @click.group(cls=UsualCommand)

@@ -14,11 +14,11 @@ from typing import Any
 import click
 
 from ionian.former.json_keys import with_former_keys
-from model_check import __version__
-from model_check.behaviour import itf
-from model_check.behaviour.files import check_writable, is_special, write_file
-from model_check.behaviour.trace import Trace
-from spec.language import IonianError, Protocol
+from ionian.model_check import __version__
+from ionian.model_check.shared.process.files import check_writable, is_special, write_file
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import IonianError, Protocol
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 

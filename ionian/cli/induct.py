@@ -11,17 +11,17 @@ from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import byte_size
 from ionian.cli.files import html_option, json_option, write_counterexample, write_json
 from ionian.cli.output import stats_option
+from ionian.model_check.bounded.induction import induct as run_induct
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.bounded import print_induction
 from ionian.report.page import write_page
 from ionian.report.printing import console
-from model_check.behaviour.files import write_file
-from model_check.behaviour.interrupts import report
-from model_check.behaviour.itf import Json
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.bounded.induction import induct as run_induct
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 
 @click.command(cls=SpecCommand)

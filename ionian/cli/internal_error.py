@@ -15,7 +15,7 @@ import traceback
 import click
 
 from ionian.cli import INTERNAL_ERROR
-from spec.language.errors import InternalError
+from ionian.spec.language.errors import InternalError
 
 _LONGEST = 600
 """The most characters of the message. The file has all of it."""

@@ -12,19 +12,19 @@ from typing import Any
 import click
 from rich.text import Text
 
-from impl.latency import plot
-from impl.latency.errors import LatencyError
-from impl.latency.methods import ANSWER, METHODS
-from impl.latency.study import Settings, check, run_study, to_json
-from impl.latency.topology import find_topology, microseconds, shipped
 from ionian.cli.files import output_option, write_json
 from ionian.former.options import disk_option
+from ionian.impl.latency import plot
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.methods import ANSWER, METHODS
+from ionian.impl.latency.study import Settings, check, run_study, to_json
+from ionian.impl.latency.topology import find_topology, microseconds, shipped
+from ionian.model_check.shared.inputs.file import read_text
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.latency import print_answer, print_heading, print_study
 from ionian.report.printing import console
-from model_check.behaviour.inputs.file import read_text
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 
 def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:

@@ -9,6 +9,11 @@ from rich.console import Console
 
 from ionian.cli import USAGE_ERROR
 from ionian.cli.files import output_option, write_json
+from ionian.model_check.histories import FORMATS, MODELS, Result, read_history
+from ionian.model_check.histories.checker import INTERRUPTED, decide_history, located
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
 from ionian.report.histories import (
     is_about_first_value,
     print_coverage,
@@ -17,11 +22,6 @@ from ionian.report.histories import (
     print_verdict,
 )
 from ionian.report.printing import console, put
-from model_check.behaviour.input_lines import InputError
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS, worst_status
-from model_check.histories import FORMATS, MODELS, Result, read_history
-from model_check.histories.checker import INTERRUPTED, decide_history, located
 
 _BLINK = 0.3
 """The verdict waits so many seconds for its explanation, which reads better before it."""

@@ -6,15 +6,15 @@ import click
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
+from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.proofs import SHIPPED as PROVED
 from ionian.report.printing import console, put
-from model_check.behaviour.evaluation import TYPE_INVARIANT
-from model_check.behaviour.specs import GROUPS, find_protocol
-from model_check.behaviour.trace import scope_option, spec_reference, switch_option
-from model_check.behaviour.wording import summary_of
-from proofs import SHIPPED as PROVED
-from spec.language import Protocol, Scope
-from spec.language.errors import short_path
-from spec.language.types import closure
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.types import closure
 
 _PROPERTIES = {
     "invariant": "Invariants: true in every reachable state",

@@ -23,10 +23,10 @@ import click
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.internal_error import report_internal_error
 from ionian.cli.sources import check_sources, elsewhere
-from model_check import __version__
-from model_check.behaviour.progress import live_line
-from spec.language import IonianError
-from spec.language.errors import InternalError, did_you_mean, short_path
+from ionian.model_check import __version__
+from ionian.model_check.shared.process.progress import live_line
+from ionian.spec.language import IonianError
+from ionian.spec.language.errors import InternalError, did_you_mean, short_path
 
 COMMANDS = {
     "Specs": {

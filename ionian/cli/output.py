@@ -12,11 +12,11 @@ import click
 
 from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import result_options, together, write_counterexample, write_json
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.process.progress import live_line, verdict_is_known
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, EngineResult, as_json
 from ionian.report.printing import console, print_next
-from model_check.behaviour.interrupts import report
-from model_check.behaviour.progress import live_line, verdict_is_known
-from model_check.behaviour.verdict import EXIT_STATUS, EngineResult, as_json
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 stats_option = click.option(
     "--stats", is_flag=True, help="Also show the counts and methods behind the verdict."

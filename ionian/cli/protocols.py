@@ -6,19 +6,19 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from model_check.behaviour import itf
-from model_check.behaviour.inputs.file import read_text
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import (
+from ionian.model_check.shared.inputs.file import read_text
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import (
     Origin,
     Trace,
     scope_option,
     spec_reference,
 )
-from spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ir
-from spec.language.context import QuorumSystem
-from spec.language.optional_parts import sizes_of_parts
-from spec.quorums import explicit, majorities, weighted
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ir
+from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.optional_parts import sizes_of_parts
+from ionian.spec.quorums import explicit, majorities, weighted
 
 # With larger sorts, the sets of members and quorums alone do not fit in memory.
 _LARGEST, _LARGEST_WITH_QUORUMS = 64, 12
@@ -68,7 +68,7 @@ def _rule_named(cls: type[Protocol], name: str) -> str:
     try:
         return cls.rule_named(name)
     except SpecError:
-        from proofs.named import rule_for_search  # noqa: PLC0415  # reads the proof, imports Z3
+        from ionian.shipped_proofs.named import rule_for_search  # noqa: PLC0415  # reads the proof, imports Z3
 
         if rule := rule_for_search(cls, name):
             return rule

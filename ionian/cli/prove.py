@@ -19,15 +19,15 @@ from ionian.cli.output import stats_option
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.cli.why import Explainer
 from ionian.former.options import resume_option, smt_option
+from ionian.model_check.prove.prover import Discharge, Limits
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.proofs import find_proof
 from ionian.report.printing import console
 from ionian.report.proof import print_proof
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.prover import Discharge, Limits
-from model_check.prove.result import Proof
-from model_check.prove.selection import Selection
-from proofs import find_proof
-from proofs.named import prove_named
+from ionian.shipped_proofs.named import prove_named
 
 _ALL_LEMMAS = "*"
 """The value of `--why` if no name follows it."""

@@ -8,13 +8,13 @@ from pathlib import Path
 
 import click
 
-from conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
 from ionian.cli.files import json_option, write_json
+from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
 from ionian.report.code_proof import CodeProofResult, bars, count_of, print_code_proof
 from ionian.report.printing import console
-from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.symbolic.proving.obligations import SIZES, Settings
 
 _USUAL_JOBS = 3
 """By default there are no more, because each takes about 300 MB."""
@@ -86,7 +86,7 @@ def prove_impl(
 
     NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
     any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
-    the invariant holds again. A second run repeats only what a change can reach. proofs/code.md
+    the invariant holds again. A second run repeats only what a change can reach. proofs/code/README.md
     has the argument.
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.

@@ -6,21 +6,21 @@ from functools import partial
 from pathlib import Path
 
 from ionian.cli.files import write_json
+from ionian.model_check.progress.proof import part_for_progress, prove_progress
+from ionian.model_check.progress.reading import selected
+from ionian.model_check.progress.solving import ClaimProver
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.prove.why import why as explain_lemma
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, as_json
 from ionian.report import progress_proof as report
 from ionian.report.printing import console, put
 from ionian.report.theorems import print_heading, print_theorem
 from ionian.report.why import print_why
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS, as_json
-from model_check.progress.proof import part_for_progress, prove_progress
-from model_check.progress.reading import selected
-from model_check.progress.solving import ClaimProver
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits
-from model_check.prove.why import why as explain_lemma
-from proofs.progress import find_progress
-from spec.language import SpecError
-from spec.language.errors import nearest_or
+from ionian.shipped_proofs.progress import find_progress
+from ionian.spec.language import SpecError
+from ionian.spec.language.errors import nearest_or
 
 
 def prove_theorems(

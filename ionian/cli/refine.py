@@ -10,18 +10,18 @@ from typing import Any
 
 import click
 
-from conformance.campaign import IMPLEMENTATIONS
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import search_options, settings_of
 from ionian.cli.long_search import going_on, long_search_options, save_of
 from ionian.cli.output import Output, output_options
 from ionian.cli.refine_impl import refine_impl
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.model_check.explore.refine import refine as run_refine
+from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.report.check import print_refinement
 from ionian.report.printing import console
 from ionian.report.search_progress import live_progress
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.refine import refine as run_refine
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 
 class RefineCommand(SpecCommand):

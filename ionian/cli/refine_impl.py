@@ -16,33 +16,33 @@ from click.core import ParameterSource
 from rich.console import Console
 from rich.text import Text
 
-import impl
-from conformance.campaign import (
+from ionian import impl
+from ionian.cli.files import result_options, write_json
+from ionian.cli.output import stats_option
+from ionian.cli.watch import watch as watch_file
+from ionian.cli.watch import watch_folder
+from ionian.conformance.campaign import (
     IMPLEMENTATIONS,
     SEEDS,
     UNSEEN_BY_MONITOR,
     Campaign,
     find_implementation,
 )
-from conformance.judging.progress import Stuck
-from conformance.judging.sampling import HELD
-from conformance.judging.violation import BrokenDuty, RefinementViolation
-from conformance.making.runs import ROUTED, SCRIPTED, STRAINED
-from conformance.own_raft.harness.skeleton import write_skeleton
-from ionian.cli.files import result_options, write_json
-from ionian.cli.output import stats_option
-from ionian.cli.watch import watch as watch_file
-from ionian.cli.watch import watch_folder
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.sampling import HELD
+from ionian.conformance.judges.violation import BrokenDuty, RefinementViolation
+from ionian.conformance.own_raft.harness.skeleton import write_skeleton
+from ionian.conformance.scenarios.runs import ROUTED, SCRIPTED, STRAINED
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
+from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.report.caveats import uncovered
 from ionian.report.conformance import print_failure, recording_of
 from ionian.report.page import write_recording
 from ionian.report.printing import console, put, verdict_line
 from ionian.report.recording import Recording
-from model_check.behaviour.caveats import NOT_COVERED, Caveat
-from model_check.behaviour.files import write_file
-from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.behaviour.wording import counted, duration, listed, number
 
 _MORE = 10
 """The next command suggests this many times the number of seeds."""

@@ -12,13 +12,13 @@ from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, write_counterexample
 from ionian.cli.output import full_option
 from ionian.cli.protocols import read_trace
+from ionian.model_check.explore.refine import refused_images
+from ionian.model_check.shared.running.trace import Trace, first_wrong_step
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexample import print_explanation, print_images, print_trace
 from ionian.report.printing import console, print_origin
-from model_check.behaviour.trace import Trace, first_wrong_step
-from model_check.behaviour.verdict import violation
-from model_check.behaviour.wording import counted
-from model_check.explore.refine import refused_images
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 
 @click.command()

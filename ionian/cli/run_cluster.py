@@ -14,15 +14,17 @@ import click
 from click.core import ParameterSource
 from rich.text import Text
 
-from conformance.judging.describe import describe_fault
-from impl.raft import TraceLines
-from impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
-from impl.runtime.testing import real_run
-from impl.runtime.testing.virtual import run as virtual_run
-from impl.simulation.cluster import PROTOCOLS, SimulatedCluster
-from impl.simulation.history import to_text
-from impl.simulation.latency import MILLISECOND, SECOND
-from impl.simulation.nemesis import (
+from ionian.cli.files import output_option, write_json
+from ionian.cli.run_real import run_real
+from ionian.conformance.judges.describe import describe_fault
+from ionian.impl.raft import TraceLines
+from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
+from ionian.impl.runtime.testing import real_run
+from ionian.impl.runtime.testing.virtual import run as virtual_run
+from ionian.impl.simulation.cluster import PROTOCOLS, SimulatedCluster
+from ionian.impl.simulation.history import to_text
+from ionian.impl.simulation.latency import MILLISECOND, SECOND
+from ionian.impl.simulation.nemesis import (
     KINDS,
     draw_changes,
     draw_cluster,
@@ -31,17 +33,15 @@ from impl.simulation.nemesis import (
     draw_strandings,
     with_leases,
 )
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
-from ionian.cli.files import output_option, write_json
-from ionian.cli.run_real import run_real
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.histories import MODELS, History, Operation, Result, check_history
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import counted, number
 from ionian.report.printing import console
 from ionian.report.simulated_runs import PATIENCE, Run, print_runs
-from model_check.behaviour.files import write_file
-from model_check.behaviour.progress import live
-from model_check.behaviour.wording import counted, number
-from model_check.histories import MODELS, History, Operation, Result, check_history
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 _MORE = 10
 """The next command suggests this many times the number of runs."""

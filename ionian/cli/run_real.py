@@ -15,28 +15,28 @@ from typing import TypeAlias
 from rich.console import Console
 from rich.text import Text
 
-from impl.runtime.tasks import logger
-from impl.runtime.testing import real_run
-from impl.runtime.testing.real_run import Outcome
-from impl.runtime.testing.virtual import run as virtual_run
-from impl.simulation.history import to_text
 from ionian.cli.files import write_json
+from ionian.impl.runtime.tasks import logger
+from ionian.impl.runtime.testing import real_run
+from ionian.impl.runtime.testing.real_run import Outcome
+from ionian.impl.runtime.testing.virtual import run as virtual_run
+from ionian.impl.simulation.history import to_text
+from ionian.model_check import histories
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged, as_json
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
+from ionian.model_check.shared.words.wording import counted, number
+from ionian.model_check.traces.ionian.merge import merge
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import CLIENTS_NOT_CHECKED
+from ionian.model_check.traces.verdict import Result as TraceResult
 from ionian.report.caveats import uncovered
 from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
 from ionian.report.printing import console, put, verdict_line
 from ionian.report.traces import print_trace_result
-from model_check import histories
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
-from model_check.behaviour.files import write_file
-from model_check.behaviour.itf import Json
-from model_check.behaviour.progress import live
-from model_check.behaviour.verdict import EXIT_STATUS, Judged, as_json
-from model_check.behaviour.wording import counted, number
-from model_check.traces.ionian.merge import merge
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import CLIENTS_NOT_CHECKED
-from model_check.traces.verdict import Result as TraceResult
 
 Plan: TypeAlias = real_run.Plan | virtual_run.Plan
 

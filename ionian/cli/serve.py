@@ -9,9 +9,9 @@ from typing import Any, TypeVar
 
 import click
 
-from impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
-from model_check.behaviour.extras import install_command
-from spec.language import IonianError
+from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
+from ionian.model_check.shared.process.extras import install_command
+from ionian.spec.language import IonianError
 
 F = TypeVar("F", bound=Callable[..., Any])
 

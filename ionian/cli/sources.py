@@ -9,7 +9,7 @@ import importlib.util
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 _MARKS = {"spec": "language", "impl": "raft"}
 """The packages that users edit. Each has a folder that distinguishes it from other packages of the

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import time
 
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.proofs import find_proof
 from ionian.report.printing import console
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.prover import Limits
-from proofs import find_proof
 
 
 def suggest_lemmas(
@@ -17,8 +17,8 @@ def suggest_lemmas(
 ) -> int:
     """Search, print the result, and return the exit status."""
     # A plain proof does not wait for these.
+    from ionian.model_check.infer.inference import MAX_SECONDS, infer  # noqa: PLC0415  # slow to load
     from ionian.report.inference import print_inference  # noqa: PLC0415  # slow to load
-    from model_check.infer.inference import MAX_SECONDS, infer  # noqa: PLC0415  # slow to load
 
     end = time.monotonic() + (max_time or MAX_SECONDS)
     protocol = find_proof(spec)

@@ -5,8 +5,8 @@ from __future__ import annotations
 import click
 from click.core import ParameterSource
 
-from model_check.explore.ladder import Ladder
-from spec.language import Protocol
+from ionian.model_check.explore.ladder import Ladder
+from ionian.spec.language import Protocol
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
 _NOT_A_WHOLE_SEARCH = ("constraints", "max_depth", "estimate", "print_code")

@@ -9,17 +9,17 @@ import click
 from ionian.cli import USAGE_ERROR
 from ionian.cli.command_kinds import UsualCommand
 from ionian.cli.files import output_option, write_json
+from ionian.model_check.shared.inputs.file import InputFile
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
+from ionian.model_check.traces.ionian.merge import merge as merged
+from ionian.model_check.traces.validate import FORMATS, check_trace
 from ionian.report.page import write_recording
 from ionian.report.printing import console
 from ionian.report.recording import SHOWN_STEPS
 from ionian.report.traces import print_not_covered, print_trace_result, recording_of
-from model_check.behaviour.files import write_file
-from model_check.behaviour.input_lines import InputError
-from model_check.behaviour.inputs.file import InputFile
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS, worst_status
-from model_check.traces.ionian.merge import merge as merged
-from model_check.traces.validate import FORMATS, check_trace
 
 
 @click.group(cls=UsualCommand)

@@ -19,9 +19,9 @@ from pathlib import Path
 import click
 
 from ionian.cli.command_kinds import SpecCommand
-from model_check.behaviour.specs import file_of
-from model_check.behaviour.verdict import EXIT_STATUS
-from spec.language.errors import short_path
+from ionian.model_check.shared.loading.specs import file_of
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.spec.language.errors import short_path
 
 _PAUSE = 0.1
 """The seconds between two looks at the files."""

@@ -8,6 +8,16 @@ from pathlib import Path
 from typing import Any
 
 from ionian.cli.files import write_json
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.prove.why import Why, why
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.study.card import PropertyCard
+from ionian.model_check.study.definitions import defined, defined_type
+from ionian.model_check.study.dominoes import most_telling
+from ionian.proofs import SHIPPED, find_proof
 from ionian.report.definition import print_definition, print_meanings
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
@@ -15,23 +25,13 @@ from ionian.report.printing import console, print_next
 from ionian.report.property import print_paragraph, print_property, print_story
 from ionian.report.rule import print_card
 from ionian.report.why import print_place_in_proof, print_why
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.prove.needs import Needs
-from model_check.prove.prover import Limits
-from model_check.prove.switched_off import provable_part
-from model_check.prove.why import Why, why
-from model_check.study.card import PropertyCard
-from model_check.study.definitions import defined, defined_type
-from model_check.study.dominoes import most_telling
-from proofs import SHIPPED, find_proof
-from proofs.inherited import with_all_lemmas
-from proofs.properties import names_of, records_of
-from proofs.properties.cards import property_cards
-from proofs.rules import runs
-from proofs.rules.card import card, dominoes_of, rule_names
-from spec.language import Protocol, SpecError
-from spec.language.values import rule_id
+from ionian.shipped_proofs.inherited import with_all_lemmas
+from ionian.shipped_proofs.properties import names_of, records_of
+from ionian.shipped_proofs.property_cards import property_cards
+from ionian.shipped_proofs.rules import runs
+from ionian.shipped_proofs.rules.card import card, dominoes_of, rule_names
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.values import rule_id
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from urllib.parse import urlencode
 
-from spec.language import IonianError, Protocol, Scope
+from ionian.spec.language import IonianError, Protocol, Scope
 
 MOST_STEPS = 2000
 """The longest path that an address may have."""

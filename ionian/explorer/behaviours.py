@@ -10,10 +10,10 @@ from dataclasses import replace
 from functools import lru_cache, partial
 
 from ionian.explorer.address import MOST_STEPS, Address, Move, protocol_at
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.lanes import Diagram, diagram
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import IonianError, Protocol, State, Step, ir
+from ionian.model_check.shared.explaining.lanes import Diagram, diagram
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import IonianError, Protocol, State, Step, ir
 
 _KEPT = 32
 

@@ -18,22 +18,22 @@ from ionian.explorer.address import MOST_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
 from ionian.explorer.view import broken_by_loop, truths_at
+from ionian.model_check.histories import MODELS, Result, check_history, read_history
+from ionian.model_check.shared.inputs.detection import Format, detect
+from ionian.model_check.shared.inputs.file import InputFile
+from ionian.model_check.shared.inputs.input_lines import at_its_place
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Origin, spec_reference
+from ionian.model_check.traces.validate import check_trace
 from ionian.report.page import write_page, write_recording
 from ionian.report.recording import SHOWN_STEPS, Recording
 from ionian.report.traces import recording_of
-from model_check.behaviour import itf
-from model_check.behaviour.input_lines import at_its_place
-from model_check.behaviour.inputs.detection import Format, detect
-from model_check.behaviour.inputs.file import InputFile
-from model_check.behaviour.trace import Origin, spec_reference
-from model_check.histories import MODELS, Result, check_history, read_history
-from model_check.traces.validate import check_trace
-from spec.any_raft import AnyRaft
-from spec.deployed_raft import DeployedRaft
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.language import IonianError
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
+from ionian.spec.language import IonianError
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.raft_family.any_raft import AnyRaft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 
 LARGEST_FILE = 1 << 26
 """The most bytes of a file that is opened, after decompression."""

@@ -18,11 +18,11 @@ from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.landmarks import Landmark, landmarks
 from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
+from ionian.model_check.shared.explaining.lanes import Lanes, legend
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.lanes import readable
-from model_check.behaviour.evaluation import successors
-from model_check.behaviour.lanes import Lanes, legend
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import Protocol, State, Step
+from ionian.spec.language import Protocol, State, Step
 
 MOST_STATES, _PART = 200, 60
 """A graph up to the first size is drawn whole.

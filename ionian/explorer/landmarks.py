@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 from itertools import combinations
 
-from model_check.behaviour.evaluation import guarded, successors
-from spec.language import Map, Protocol, State, Step, ir
+from ionian.model_check.shared.running.evaluation import guarded, successors
+from ionian.spec.language import Map, Protocol, State, Step, ir
 
 _WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
 """The search ends with so many witnesses, or when it has tried so many steps.

@@ -7,16 +7,16 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.shared.running.trace import Origin, Trace, spec_reference
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.model_check.study.dominoes import Ledger, dominoes, first_false
+from ionian.proofs import SHIPPED
 from ionian.report.why import where_false
-from model_check.behaviour.trace import Origin, Trace, spec_reference
-from model_check.behaviour.wording import summary_of
-from model_check.prove.needs import Needs
-from model_check.study.dominoes import Ledger, dominoes, first_false
-from proofs import SHIPPED
-from proofs.catalogue import PROVED, Related, entry, topics
-from proofs.inherited import shipped_base, with_all_lemmas
-from proofs.properties.cards import property_cards
-from spec.language import IonianError, Protocol, State, Step
+from ionian.shipped_proofs.catalogue import PROVED, Related, entry, topics
+from ionian.shipped_proofs.inherited import shipped_base, with_all_lemmas
+from ionian.shipped_proofs.property_cards import property_cards
+from ionian.spec.language import IonianError, Protocol, State, Step
 
 _KEPT_RUNS = 64
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from spec.language import Scope, State
-from spec.raft import Node, Role
+from ionian.spec.language import Scope, State
+from ionian.spec.raft import Node, Role
 
 
 @dataclass(frozen=True)

@@ -13,11 +13,11 @@ from typing import Any
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
+from ionian.model_check.shared.running.trace import Trace
 from ionian.report.recording import Recording
-from model_check.behaviour.trace import Trace
-from spec.language import Map, Ordered, Protocol, Seq, Sort, State, Step, ir
-from spec.language.types import SortType
-from spec.language.values import sort_key
+from ionian.spec.language import Map, Ordered, Protocol, Seq, Sort, State, Step, ir
+from ionian.spec.language.types import SortType
+from ionian.spec.language.values import sort_key
 
 LISTED = 15
 """The elements of a sort up to this size are all offered."""

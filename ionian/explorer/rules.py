@@ -8,10 +8,10 @@ from functools import cached_property
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.lemmas import Lemmas
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.running.trace import Trace
 from ionian.report.lanes import readable
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.trace import Trace
-from proofs.rules.card import Card, cards
+from ionian.shipped_proofs.rules.card import Card, cards
 
 
 @dataclass(frozen=True)

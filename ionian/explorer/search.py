@@ -18,14 +18,14 @@ from ionian.cli.protocols import rebuild
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import Sequel
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.wording import counted
-from model_check.explore.check import Result, check
-from model_check.explore.contract import Progress
-from model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
-from spec.language import IonianError, Protocol, Scope, State, Step
-from spec.language.values import rule_id
+from ionian.model_check.explore.check import Result, check
+from ionian.model_check.explore.contract import Progress
+from ionian.model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError, Protocol, Scope, State, Step
+from ionian.spec.language.values import rule_id
 
 _SPAWN = multiprocessing.get_context("spawn")
 _WORKERS = os.cpu_count() or 1

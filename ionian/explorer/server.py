@@ -34,8 +34,8 @@ from ionian.explorer.rules import RuleCards
 from ionian.explorer.search import Search
 from ionian.explorer.sizes import size_label
 from ionian.explorer.view import proof_view, recorded_view, view
-from proofs.rules.card import ASSUMED, place_of
-from spec.language import IonianError, Protocol
+from ionian.shipped_proofs.rules.card import ASSUMED, place_of
+from ionian.spec.language import IonianError, Protocol
 
 _MOST_FILES = 8
 _LONGEST_REQUEST = 1 << 16

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.behaviour.trace import scope_option
-from spec.language import Protocol
-from spec.language.types import SeqType
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.spec.language import Protocol
+from ionian.spec.language.types import SeqType
 
 
 def size_label(protocol: Protocol, name: str) -> str:

@@ -13,19 +13,19 @@ from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
 from ionian.explorer.address import Move
+from ionian.model_check.shared.explaining.explain import Focus, evaluate
+from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, nearest_of, refusal
+from ionian.model_check.shared.explaining.rule_notes import false_values
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.words.wording import abridged
+from ionian.model_check.traces.reasons import rule_of
 from ionian.report.lanes import readable
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.explain import Focus, evaluate
-from model_check.behaviour.lanes import Lanes
-from model_check.behaviour.refusal import Refusal, false_helpers, nearest_of, refusal
-from model_check.behaviour.rule_notes import false_values
-from model_check.behaviour.wording import abridged
-from model_check.traces.reasons import rule_of
-from spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
-from spec.language.errors import ForbiddenByRule
-from spec.language.source import comment_above
-from spec.language.types import EnumType, RecordType, SetType
-from spec.language.values import show, sort_key
+from ionian.spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
+from ionian.spec.language.errors import ForbiddenByRule
+from ionian.spec.language.source import comment_above
+from ionian.spec.language.types import EnumType, RecordType, SetType
+from ionian.spec.language.values import show, sort_key
 
 _SHOWN_EFFECTS, _SHOWN_MEMBERS = 3, 16
 

@@ -13,16 +13,16 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import Possible, steps_from, words
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.explaining.explain import Explanation, explain
+from ionian.model_check.shared.explaining.lanes import Lanes, for_ever
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.lanes import causes_in_html, lanes_in_html, readable
 from ionian.report.recording import renamed
-from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.lanes import Lanes, for_ever
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import violation
-from model_check.behaviour.wording import summary_of
-from spec.language import Protocol, ir
+from ionian.spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28
 """If the states in a row of the lanes have more letters, only dots fit beside the cluster."""

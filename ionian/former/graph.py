@@ -14,16 +14,16 @@ import networkx as nx
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.files import writable
 from ionian.former.dot import digraph, quoted
+from ionian.model_check.explore.state_graph import state_graph
+from ionian.model_check.shared.process.extras import install_command
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import as_json
 from ionian.report.printing import console
-from model_check.behaviour.extras import install_command
-from model_check.behaviour.files import write_file
-from model_check.behaviour.progress import live_line
-from model_check.behaviour.verdict import as_json
-from model_check.explore.state_graph import state_graph
-from spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:
-    from model_check.explore.state_graph import Graph
+    from ionian.model_check.explore.state_graph import Graph
 
 _MOST_DRAWN, _MOST_WRITTEN = 400, 200_000
 

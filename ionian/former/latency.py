@@ -1,15 +1,15 @@
-"""The names that `impl.latency` exported, with their former parameters."""
+"""The names that `ionian.impl.latency` exported, with their former parameters."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import Any
 
-from impl.latency import study
-from impl.latency.errors import LatencyError
-from impl.latency.study import Figure, Study
-from impl.latency.topology import Topology, find_topology, microseconds, parse, shipped
 from ionian.former.json_keys import with_former_keys
+from ionian.impl.latency import study
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.study import Figure, Study
+from ionian.impl.latency.topology import Topology, find_topology, microseconds, parse, shipped
 from ionian.report.latency import print_heading, print_study
 
 __all__ = [
@@ -31,7 +31,7 @@ __all__ = [
 
 @dataclass(frozen=True)
 class Settings:
-    """Stands for `impl.latency.study.Settings`. `disk` is its `fsync`, in microseconds."""
+    """Stands for `ionian.impl.latency.study.Settings`. `disk` is its `fsync`, in microseconds."""
 
     disk: int = 0
     operations: int = 300

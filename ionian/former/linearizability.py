@@ -1,7 +1,6 @@
-"""The former name of `model_check.histories`."""
+"""The former name of `ionian.model_check.histories`."""
 
-from model_check.behaviour.input_lines import InputError as HistoryError
-from model_check.histories import (
+from ionian.model_check.histories import (
     FORMATS,
     MODELS,
     History,
@@ -13,6 +12,7 @@ from model_check.histories import (
     check_history,
     read_history,
 )
+from ionian.model_check.shared.inputs.input_lines import InputError as HistoryError
 
 __all__ = [
     "FORMATS",

@@ -1,8 +1,8 @@
-"""The former name of `model_check.explore.native`. Every search is breadth-first."""
+"""The former name of `ionian.model_check.explore.native`. Every search is breadth-first."""
 
-from model_check.explore import native
-from model_check.explore.native import explore, explore_for, walk
-from spec.language import Protocol
+from ionian.model_check.explore import native
+from ionian.model_check.explore.native import explore, explore_for, walk
+from ionian.spec.language import Protocol
 
 __all__ = ["explore", "explore_depth_first", "explore_for", "source", "walk"]
 

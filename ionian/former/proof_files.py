@@ -6,11 +6,11 @@ import json
 from pathlib import Path
 
 from ionian.former.dot import digraph, quoted
-from model_check.behaviour.files import write_file
-from model_check.prove.graph import Graph, proof_graph, write_proof_graph
-from model_check.prove.prover import Prover
-from model_check.prove.result import Proof
-from spec.language import IonianError
+from ionian.model_check.prove.graph import Graph, proof_graph, write_proof_graph
+from ionian.model_check.prove.prover import Prover
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.shared.process.files import write_file
+from ionian.spec.language import IonianError
 
 
 def write_graph(proof: Proof, path: Path) -> None:
@@ -47,7 +47,7 @@ def _dot(graph: Graph) -> str:
 
 def write_queries(proof: Proof, folder: Path) -> None:
     """Write each query of each proved obligation as SMT-LIB: `ACTION.LEMMA.PATH.smt2`."""
-    from proofs.second_solver import script  # noqa: PLC0415  # it reads all shipped proofs
+    from ionian.generate.second_solver import script  # noqa: PLC0415  # it reads all shipped proofs
 
     try:
         folder.mkdir(parents=True, exist_ok=True)

@@ -1,24 +1,24 @@
-"""`model_check.prove.houdini.suggest`: the first stage of `infer` alone, with its former result."""
+"""`ionian.model_check.prove.houdini.suggest`: the first stage of `infer` alone, with its former result."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from model_check.behaviour.caveats import Caveat, obstacle
-from model_check.behaviour.gate import caveats_of
-from model_check.behaviour.verdict import Judged
-from model_check.behaviour.wording import summary_of
-from model_check.explore.cross_check import CrossCheck
-from model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
-from model_check.infer.candidates.sifting import sift
-from model_check.prove.obligations import Obligation, obligations_of
-from model_check.prove.proof import search_small_scopes
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.result import extent_of, grounds_of
-from model_check.prove.switched_off import provable_part
-from spec.language import Protocol, Scope
+from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
+from ionian.model_check.infer.candidates.sifting import sift
+from ionian.model_check.prove.obligations import Obligation, obligations_of
+from ionian.model_check.prove.proof import search_small_scopes
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.result import extent_of, grounds_of
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.shared.verdicts.gate import caveats_of
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat, obstacle
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.spec.language import Protocol, Scope
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""`python -m ionian.cli.reference`: writes the commands and their options into docs/cli.md."""
+"""`python -m ionian.generate.commands`: writes the commands and their options into docs/cli.md."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ import click
 from ionian.cli.main import COMMANDS
 
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
-MARK = "<!-- `python -m ionian.cli.reference` writes the rest of this page from the commands. -->"
+MARK = (
+    "<!-- `python -m ionian.generate.commands` writes the rest of this page from the commands. -->"
+)
 _ARGUMENT_OR_EXAMPLE = re.compile(r"^(?:SPEC|FILE|NAME|PROTOCOL|Examples?:|ionian) ")
 
 

@@ -1,4 +1,4 @@
-"""Writes a proof's ledger and its wrong steps anew: `python -m proofs.ledger raft`.
+"""Writes a proof's ledger and its wrong steps anew: `python -m ionian.generate.ledger raft`.
 
 The ledger keeps a small support for each path of each obligation. A support of the present ledger
 stays if it still works quickly with every seed; otherwise a new one is searched. Then each lemma of
@@ -15,22 +15,22 @@ from dataclasses import replace
 import click
 import z3
 
-from model_check.behaviour.files import write_file
-from model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, redundant
-from model_check.prove.minimal import Minimizer
-from model_check.prove.needs import Link, Needs
-from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Discharge, Limits, Prover, Support
-from model_check.prove.wrong_steps import (
+from ionian.model_check.prove.ledger import inherited_hints, ledger_of, ledger_text, redundant
+from ionian.model_check.prove.minimal import Minimizer
+from ionian.model_check.prove.needs import Link, Needs
+from ionian.model_check.prove.obligations import Obligation, Query, obligations_of, untouched
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.prove.wrong_steps import (
     Question,
     WrongStep,
     inherited_steps,
     steps_file_of,
     steps_text,
 )
-from proofs import find_proof
-from spec.language import Protocol
+from ionian.model_check.shared.process.files import write_file
+from ionian.proofs import find_proof
+from ionian.spec.language import Protocol
 
 QUICK, PATIENCE = 1.0, 2.0
 """A support in the ledger is kept where it takes at most so many seconds (of the processor). Each

@@ -1,4 +1,4 @@
-"""Writes the pages of properties, lemmas and rules, and `raft.svg`: run `python -m proofs.study`.
+"""Writes the pages of properties, lemmas and rules, and `raft.svg`: run `python -m ionian.generate.lemma_pages`.
 
 A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
 uses from the ledger, and which of them it needs from the file of steps. The picture shows Raft's
@@ -12,18 +12,18 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from model_check.prove.graph import proof_graph, to_svg
-from model_check.prove.ledger import ledger_of, read_ledger
-from model_check.prove.needs import Needs
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Support
-from model_check.study.markdown import Section
-from proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
-from proofs.catalogue import Entry, Related, anchor, topics
-from proofs.properties import BY_SPEC
-from proofs.properties.cards import property_cards
-from proofs.rules import pages
-from spec.language import IonianError, Protocol
+from ionian.generate import rule_pages as pages
+from ionian.model_check.prove.graph import proof_graph, to_svg
+from ionian.model_check.prove.ledger import ledger_of, read_ledger
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Support
+from ionian.model_check.study.markdown import Section
+from ionian.proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
+from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
+from ionian.shipped_proofs.properties import BY_SPEC
+from ionian.shipped_proofs.property_cards import property_cards
+from ionian.spec.language import IonianError, Protocol
 
 HERE = Path(__file__).parent
 README, PICTURE = HERE / "README.md", HERE / "raft.svg"
@@ -35,7 +35,7 @@ def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     found = read_ledger(protocol)
     if not found:
         raise IonianError(
-            f"{ledger_of(protocol)}: no ledger found; write it with `python -m proofs.ledger`"
+            f"{ledger_of(protocol)}: no ledger found; write it with `python -m ionian.generate.ledger`"
         )
     return {obligation: hint.support for obligation, hint in found.items()}
 
@@ -51,7 +51,7 @@ def page(name: str) -> str:
     by_topic = topics(needs)
     parts = [
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
-        "Written by `python -m proofs.study`. "
+        "Written by `python -m ionian.generate.lemma_pages`. "
         "[How to read this page](README.md#how-to-read-a-lemma). "
         f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
         " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),

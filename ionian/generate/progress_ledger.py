@@ -1,4 +1,4 @@
-"""Writes the files of this folder anew: `python -m proofs.progress.record SPEC`.
+"""Writes the files of this folder anew: `python -m ionian.generate.progress_ledger SPEC`.
 
 The two ledgers keep a small support for each query of a claim, and of a lemma that a claim needs.
 With `--cvc5`, the second solver answers these queries, for the table in `proofs/trusted-base.md`.
@@ -11,22 +11,22 @@ from dataclasses import replace
 
 import click
 
-from model_check.behaviour.files import write_file
-from model_check.progress import ledger
-from model_check.progress.queries import Queries
-from model_check.progress.reading import selected
-from model_check.progress.rule import claims_of
-from model_check.progress.solving import ClaimProver, Outcome
-from model_check.prove.ledger import ledger_of, ledger_text, read_ledger
-from model_check.prove.obligations import UNTOUCHED
-from model_check.prove.processes import IN_THIS_PROCESS
-from model_check.prove.proof import prove
-from model_check.prove.prover import Discharge, Limits, Prover, Support
-from model_check.prove.selection import Selection
-from proofs.ledger import worth_keeping
-from proofs.progress import SHIPPED, find_progress
-from proofs.second_solver import decide, write_row
-from spec.language import Protocol
+from ionian.generate.ledger import worth_keeping
+from ionian.generate.second_solver import decide, write_row
+from ionian.model_check.progress import ledger
+from ionian.model_check.progress.queries import Queries
+from ionian.model_check.progress.reading import selected
+from ionian.model_check.progress.rule import claims_of
+from ionian.model_check.progress.solving import ClaimProver, Outcome
+from ionian.model_check.prove.ledger import ledger_of, ledger_text, read_ledger
+from ionian.model_check.prove.obligations import UNTOUCHED
+from ionian.model_check.prove.processes import IN_THIS_PROCESS
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.shared.process.files import write_file
+from ionian.shipped_proofs.progress import SHIPPED, find_progress
+from ionian.spec.language import Protocol
 
 _SECONDS, _CVC5_SECONDS = 5.0, 1.0
 """How long Z3, and each strategy of cvc5, may think about one query."""

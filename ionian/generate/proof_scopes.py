@@ -1,12 +1,12 @@
-"""`python -m conformance.proof_page` writes the scopes of the proofs into `docs/evidence.md`."""
+"""`python -m ionian.generate.proof_scopes` writes the scopes of the proofs into `docs/evidence.md`."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
-from conformance.paxos.proof.scope import SCOPE as PAXOS
-from conformance.raft.proof.members.scope import SCOPE as RAFT
-from model_check.symbolic.proving.scope import Limit
+from ionian.model_check.symbolic.proving.scope import Limit
+from ionian.proofs.code.paxos.scope import SCOPE as PAXOS
+from ionian.proofs.code.raft.members.scope import SCOPE as RAFT
 
 PAGE = Path(__file__).parents[1] / "docs" / "evidence.md"
 

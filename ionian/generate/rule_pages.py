@@ -1,4 +1,4 @@
-"""The cards of the rules as Markdown. `python -m proofs.study` writes the pages."""
+"""The cards of the rules as Markdown. `python -m ionian.generate.lemma_pages` writes the pages."""
 
 from __future__ import annotations
 
@@ -6,17 +6,17 @@ import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.wording import counted
-from model_check.prove.needs import Needs
-from proofs import shipped_proof
-from proofs.catalogue import anchor
-from proofs.rules.card import ASSUMED, Card, card
-from proofs.rules.excerpts import ROOT, Excerpt
-from proofs.rules.runs import own_rules
-from spec.language import Protocol
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.words.wording import counted
+from ionian.proofs import shipped_proof
+from ionian.shipped_proofs.catalogue import anchor
+from ionian.shipped_proofs.rules.card import ASSUMED, Card, card
+from ionian.shipped_proofs.rules.excerpts import ROOT, Excerpt
+from ionian.shipped_proofs.rules.runs import own_rules
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)
@@ -72,7 +72,7 @@ def page(name: str) -> str:
         "Each rule stands here with its place in the paper, its lines in the spec and in the code, "
         "the lemmas that rest on it, and a run that breaks without it. "
         f'`ionian prove {name} --why "RULE"` shows the same in a terminal. '
-        "`python -m proofs.study` writes this page."
+        "`python -m ionian.generate.lemma_pages` writes this page."
     )
     parts = [f"# {chosen.title}", _wrapped(introduction), _wrapped(chosen.papers)]
     parts.append("\n".join(_index(name, by_spec)))
@@ -120,7 +120,9 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
     for action, lemmas in found.breaks.items():
         links = ", ".join(f"[`{lemma}`]({spec}.md#{lemma})" for lemma in lemmas)
         yield _wrapped(f"**Proof:** without the rule, a step of `{action}` breaks {links}.")
-    assert found.run is not None, "a stored run is out of date; run python -m proofs.rules.runs"
+    assert found.run is not None, (
+        "a stored run is out of date; run python -m ionian.shipped_proofs.rules.runs"
+    )
     steps = counted(len(found.run.steps), "step")
     yield f"**Run:** without the rule, {steps} violate `{found.run.violates}`."
     yield f"<details><summary>The run; <code>{found.command}</code> searches for one</summary>"

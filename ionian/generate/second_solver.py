@@ -1,6 +1,6 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
-`python -m proofs.second_solver` renews the table in `proofs/trusted-base.md`. With `--deployed`, it
+`python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With `--deployed`, it
 asks about AnyRaft, whose queries include those of DeployedRaft.
 cvc5 is an optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's
 ledger.
@@ -19,12 +19,12 @@ from pathlib import Path
 import click
 import z3
 
-from model_check.behaviour.files import write_file
-from model_check.prove.obligations import UNTOUCHED, Obligation, Query
-from model_check.prove.prover import Limits, Prover, Support
-from proofs import shipped_proof
-from proofs.study import supports
-from spec.language import IonianError, Protocol
+from ionian.generate.lemma_pages import supports
+from ionian.model_check.prove.obligations import UNTOUCHED, Obligation, Query
+from ionian.model_check.prove.prover import Limits, Prover, Support
+from ionian.model_check.shared.process.files import write_file
+from ionian.proofs import shipped_proof
+from ionian.spec.language import IonianError, Protocol
 
 PAGE = Path(__file__).with_name("trusted-base.md")
 

@@ -8,6 +8,10 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
+from ionian.model_check.bounded.bmc import BmcResult
+from ionian.model_check.bounded.counterexample import Counterexample
+from ionian.model_check.bounded.induction import InductionResult
+from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.counterexample import (
     print_change,
     print_counterexample,
@@ -17,11 +21,7 @@ from ionian.report.counterexample import (
 )
 from ionian.report.cross_check import MISSED, print_cross_check, refuted
 from ionian.report.printing import print_judgement, print_origin, put
-from model_check.behaviour.wording import counted, duration, number
-from model_check.bounded.bmc import BmcResult
-from model_check.bounded.counterexample import Counterexample
-from model_check.bounded.induction import InductionResult
-from spec.language import ir
+from ionian.spec.language import ir
 
 
 def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: bool = False) -> None:

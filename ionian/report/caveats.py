@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, obstacle
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, obstacle
 
 
 def meaning(found: str, caveats: Iterable[Caveat], joint: str = "; ") -> str:

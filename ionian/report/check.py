@@ -6,19 +6,19 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
+from ionian.model_check.explore.check import Result
+from ionian.model_check.explore.contract import Figures
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.plan import ONE_PROCESS
+from ionian.model_check.explore.refine import RefinementResult
+from ionian.model_check.explore.simulate import Simulation
+from ionian.model_check.shared.explaining.lanes import for_ever
+from ionian.model_check.shared.process.progress import announced
+from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
 from ionian.report.counterexample import print_end, print_images, print_trace
 from ionian.report.printing import console, print_judgement, print_origin, put
-from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT
-from model_check.behaviour.lanes import for_ever
-from model_check.behaviour.progress import announced
-from model_check.behaviour.verdict import EXIT_STATUS
-from model_check.behaviour.wording import counted, duration, in_bytes, number, summary_of
-from model_check.explore.check import Result
-from model_check.explore.contract import Figures
-from model_check.explore.ladder import Ladder
-from model_check.explore.plan import ONE_PROCESS
-from model_check.explore.refine import RefinementResult
-from model_check.explore.simulate import Simulation
 
 BOX = "sets of states; --no-boxes counts single states"
 _LIKELY = 1e-6

@@ -10,21 +10,21 @@ from itertools import groupby
 
 from rich.console import Console
 
-from conformance.explaining.reason import decisive_refusal, reason_of
-from conformance.judging.describe import capitalized, name_nodes
-from conformance.judging.progress import Stuck
-from conformance.judging.violation import RefinementViolation
-from conformance.making.outcome import Failure
-from conformance.making.play import Effect, Play, as_call
-from conformance.own_raft.runs import output_of
-from conformance.own_raft.values import is_users
-from impl import paxos, raft
+from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
+from ionian.conformance.judges.describe import capitalized, name_nodes
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft.runs import output_of
+from ionian.conformance.own_raft.values import is_users
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.play import Effect, Play, as_call
+from ionian.impl import paxos, raft
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.shared.words.wording import counted, number, summary_of
+from ionian.model_check.traces.reasons import guard_text
 from ionian.report.printing import console, put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.refusal import Refusal
-from model_check.behaviour.wording import counted, number, summary_of
-from model_check.traces.reasons import guard_text
 
 SCREEN = 23
 """Lines of a small terminal, without the next prompt."""

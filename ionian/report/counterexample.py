@@ -8,14 +8,14 @@ from collections.abc import Collection, Sequence
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.explaining.lanes import diagram, for_ever
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.lanes import print_lanes
 from ionian.report.printing import print_judgement, put
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.lanes import diagram, for_ever
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import EngineResult
-from model_check.behaviour.wording import summary_of
-from spec.language import State, Step
+from ionian.spec.language import State, Step
 
 _SHORT = 24
 

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 
 from rich.console import Console
 
+from ionian.model_check.study.definitions import Defined
+from ionian.model_check.study.names import Meaning
 from ionian.report.printing import print_next, put
 from ionian.report.rule import print_source
-from model_check.study.definitions import Defined
-from model_check.study.names import Meaning
-from spec.language.values import rule_id
+from ionian.spec.language.values import rule_id
 
 
 def print_definition(out: Console, found: Defined) -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from rich.console import Console
 
+from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.words.wording import abridged, summary_of
+from ionian.model_check.study.dominoes import Dominoes
 from ionian.report.printing import put
-from model_check.behaviour.lanes import Lanes
-from model_check.behaviour.wording import abridged, summary_of
-from model_check.study.dominoes import Dominoes
 
 _MOST_ASIDE = 2
 

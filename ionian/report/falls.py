@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
+from ionian.model_check.shared.running.trace import Trace
+from ionian.proofs import SHIPPED
 from ionian.report.printing import put
-from model_check.behaviour.trace import Trace
-from proofs import SHIPPED
-from spec.language import IonianError, Protocol
-from spec.language.errors import is_shipped
+from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language.errors import is_shipped
 
 if TYPE_CHECKING:
-    from model_check.study.dominoes import Dominoes
+    from ionian.model_check.study.dominoes import Dominoes
 
 
 def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
@@ -44,7 +44,7 @@ def _along(spec: type[Protocol], trace: Trace) -> Dominoes:
         raise IonianError(
             f"{spec.ir.name} has no lemmas; docs/prove-a-spec.md shows how to add some"
         )
-    from proofs.inherited import dominoes_along  # noqa: PLC0415  # imports Z3
+    from ionian.shipped_proofs.inherited import dominoes_along  # noqa: PLC0415  # imports Z3
 
     found = dominoes_along(trace)
     if found is None:

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.report.printing import put
-from model_check.behaviour.caveats import NOT_COVERED, Caveat
 
 
 def labelled(caveat: Caveat) -> str:

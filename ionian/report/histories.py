@@ -9,14 +9,14 @@ from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
+from ionian.model_check.histories.checker import INTERRUPTED, Result, final_state
+from ionian.model_check.histories.explain import NonLinearizable
+from ionian.model_check.histories.first_value import UNOBSERVED
+from ionian.model_check.histories.history import Operation, Value, shown
+from ionian.model_check.histories.models import Model
+from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.report.files import print_file_caveats
 from ionian.report.printing import print_verdict_on_file, put
-from model_check.behaviour.wording import abridged, counted, duration, number
-from model_check.histories.checker import INTERRUPTED, Result, final_state
-from model_check.histories.explain import NonLinearizable
-from model_check.histories.first_value import UNOBSERVED
-from model_check.histories.history import Operation, Value, shown
-from model_check.histories.models import Model
 
 _LAST = 5
 """The number of operations that are shown from an order."""

@@ -9,13 +9,13 @@ from pathlib import Path
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.infer.inference import Inference
+from ionian.model_check.infer.lemmas import Draft
+from ionian.model_check.shared.words.wording import counted, duration
 from ionian.report.cross_check import print_refutation, refuted
 from ionian.report.printing import print_verdict, put
 from ionian.report.proof import print_proof
-from model_check.behaviour.wording import counted, duration
-from model_check.infer.inference import Inference
-from model_check.infer.lemmas import Draft
-from spec import language
+from ionian.spec import language
 
 
 def print_inference(out: Console, found: Inference, stats: bool = False) -> None:

@@ -13,8 +13,8 @@ from html import escape
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.explaining.lanes import Diagram, Row, for_ever
 from ionian.report.terminal import TextConsole
-from model_check.behaviour.lanes import Diagram, Row, for_ever
 
 _CAUSES = 3
 _CAPTION = 34

@@ -9,11 +9,11 @@ from rich.measure import Measurement
 from rich.table import Table
 from rich.text import Text
 
-from impl.latency.outage import ROUND_TRIPS
-from impl.latency.study import Cost, Figure, Settings, Study, percentile
-from impl.latency.topology import MICROSECONDS, Topology
-from impl.simulation.latency import SECOND
-from model_check.behaviour.wording import counted
+from ionian.impl.latency.outage import ROUND_TRIPS
+from ionian.impl.latency.study import Cost, Figure, Settings, Study, percentile
+from ionian.impl.latency.topology import MICROSECONDS, Topology
+from ionian.impl.simulation.latency import SECOND
+from ionian.model_check.shared.words.wording import counted
 
 
 def print_answer(out: Console, study: Study, settings: Settings) -> None:

@@ -7,7 +7,7 @@ import shlex
 from rich.console import Console
 
 from ionian.report.printing import print_next, put
-from spec.language import Protocol
+from ionian.spec.language import Protocol
 
 _PROPERTIES = "safety properties"
 

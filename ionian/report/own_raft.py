@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from conformance.campaign import SEEDS, Campaign
-from conformance.own_raft import Node
-from conformance.own_raft.loading import reference_to
-from conformance.own_raft.runs import runs_of
+from ionian.conformance.campaign import SEEDS, Campaign
+from ionian.conformance.own_raft import Node
+from ionian.conformance.own_raft.loading import reference_to
+from ionian.conformance.own_raft.runs import runs_of
 from ionian.report.conformance import text
-from spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError
 
 
 def assert_conforms(

@@ -14,17 +14,17 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+from ionian.model_check.explore.refine import refused_images
+from ionian.model_check.shared.explaining.lanes import Diagram, diagram, for_ever
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import confirm
+from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.lanes import causes_in_html, lanes_in_html, readable
 from ionian.report.recording import Recording, renamed
-from model_check.behaviour.itf import Json
-from model_check.behaviour.lanes import Diagram, diagram, for_ever
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import confirm
-from model_check.behaviour.wording import summary_of
-from model_check.explore.refine import refused_images
-from spec.language import Protocol, State, ir
-from spec.language.types import RecordType, SetType
-from spec.language.values import Map, SparseMap, show, sort_key
+from ionian.spec.language import Protocol, State, ir
+from ionian.spec.language.types import RecordType, SetType
+from ionian.spec.language.values import Map, SparseMap, show, sort_key
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 

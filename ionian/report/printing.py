@@ -9,10 +9,10 @@ from typing import IO
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged
 from ionian.report.caveats import meaning, routine_lines
 from ionian.report.terminal import TextConsole
-from model_check.behaviour.trace import Origin
-from model_check.behaviour.verdict import EXIT_STATUS, Judged
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 """The colour of a verdict, by its exit status."""

@@ -7,22 +7,22 @@ from collections.abc import Sequence
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.progress.proof import ProgressProof
+from ionian.model_check.progress.runs import with_all_variables
+from ionian.model_check.progress.solving import Outcome
+from ionian.model_check.progress.theorems import Applied, RankPart, Stage, Theorem
+from ionian.model_check.prove.ledger import solver_version
+from ionian.model_check.prove.result import scope_of
+from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.caveats import meaning, routine_lines
 from ionian.report.counterexample import print_steps
 from ionian.report.cross_check import print_refutation, refuted
 from ionian.report.printing import print_next, print_origin, print_verdict, put
 from ionian.report.proof import print_open
 from ionian.report.theorems import command_for, print_heading, print_lasso, print_theorem, values_of
-from model_check.behaviour.wording import counted, duration, number
-from model_check.progress.proof import ProgressProof
-from model_check.progress.runs import with_all_variables
-from model_check.progress.solving import Outcome
-from model_check.progress.theorems import Applied, RankPart, Stage, Theorem
-from model_check.prove.ledger import solver_version
-from model_check.prove.result import scope_of
-from proofs.catalogue import formula
-from spec.language import Protocol, Scope
-from spec.language.types import BOOL, SetType
+from ionian.shipped_proofs.catalogue import formula
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.language.types import BOOL, SetType
 
 
 def print_progress_proof(out: Console, proof: ProgressProof, stats: bool = False) -> None:

@@ -10,25 +10,25 @@ import shlex
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.explore.cross_check import Refutation
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.finite_models import SmallStep
+from ionian.model_check.prove.ledger import solver_version
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
+from ionian.model_check.prove.prover import Discharge
+from ionian.model_check.prove.result import Proof, scope_of
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.report.bounded import print_counterexample_to_induction
 from ionian.report.caveats import meaning, routine_lines
 from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
 from ionian.report.printing import print_verdict, put
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.trace import scope_option
-from model_check.behaviour.wording import counted, duration, number, summary_of
-from model_check.explore.cross_check import Refutation
-from model_check.explore.ladder import Ladder
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.finite_models import SmallStep
-from model_check.prove.ledger import solver_version
-from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.prover import Discharge
-from model_check.prove.result import Proof, scope_of
-from proofs.inherited import unproved
-from spec.language import Protocol, ir
-from spec.language.errors import short_path
+from ionian.shipped_proofs.inherited import unproved
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import short_path
 
 _MARKS = {
     "unsat": ("·", "green"),

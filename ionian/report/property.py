@@ -11,13 +11,13 @@ from pathlib import PurePath
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.study.card import PropertyCard, StoryRun
 from ionian.report.printing import print_next, put
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.wording import listed
-from model_check.study.card import PropertyCard, StoryRun
-from spec.language import ir
-from spec.language.errors import short_path
-from spec.language.values import rule_id
+from ionian.spec.language import ir
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.values import rule_id
 
 _NARROWEST = 16
 """The least number of columns for the text in a table."""

@@ -12,15 +12,15 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat
 from ionian.report.printing import console
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.verdict import Judged
-from spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:
+    from ionian.model_check.prove.obligations import Obligation
+    from ionian.model_check.prove.result import Proof
     from ionian.report.code_proof import CodeProofResult
-    from model_check.prove.obligations import Obligation
-    from model_check.prove.result import Proof
 
 _GREATEST_SEED = 2**31 - 1
 
@@ -102,9 +102,9 @@ def prove(
         IonianError: An argument is wrong. Its subclass SpecError: the spec has a mistake, or a
             construct without an unbounded form.
     """
+    from ionian.model_check.prove import processes, prover, selection  # noqa: PLC0415  # likewise
     from ionian.report.proof import print_proof  # noqa: PLC0415  # imports Z3
-    from model_check.prove import processes, prover, selection  # noqa: PLC0415  # likewise
-    from proofs.named import prove_named  # noqa: PLC0415  # likewise
+    from ionian.shipped_proofs.named import prove_named  # noqa: PLC0415  # likewise
 
     _check_spec(spec)
     _check_limits(timeout, seed)
@@ -148,9 +148,9 @@ def assert_progress(
     Raises AssertionError with the whole report unless the verdict is `proved`. The other arguments
     are those of `prove`.
     """
+    from ionian.model_check.progress.proof import prove_progress  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove import processes, prover  # noqa: PLC0415  # likewise
     from ionian.report.progress_proof import print_progress_proof  # noqa: PLC0415  # imports Z3
-    from model_check.progress.proof import prove_progress  # noqa: PLC0415  # likewise
-    from model_check.prove import processes, prover  # noqa: PLC0415  # likewise
 
     __tracebackhide__ = True
     _check_spec(spec)
@@ -196,9 +196,9 @@ def prove_impl(
     Raises:
         IonianError: An argument is wrong.
     """
-    from conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
+    from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
+    from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
     from ionian.report.code_proof import CodeProofResult  # noqa: PLC0415  # likewise
-    from model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
 
     _check_limits(timeout, seed)
     if nodes == 0:

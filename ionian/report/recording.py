@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, fields, is_dataclass, replace
 from typing import Any, TypeVar
 
-from model_check.behaviour import itf
-from model_check.behaviour.trace import Trace
-from spec.language import Protocol, Step
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, Step
 
 SHOWN_STEPS = 500
 """A recording has at most this many steps: the last ones, because the divergence is there."""

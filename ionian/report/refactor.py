@@ -12,19 +12,19 @@ from pathlib import PurePosixPath
 from rich.console import Console
 from rich.text import Text
 
-from conformance.against.behaviour import Example
-from conformance.against.bench import Way
-from conformance.against.ladder import Rung
-from conformance.against.proof import Proof, Status
-from conformance.against.reach import Gap
-from conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
-from conformance.campaign import Campaign
+from ionian.conformance.against.behaviour import Example
+from ionian.conformance.against.bench import Way
+from ionian.conformance.against.ladder import Rung
+from ionian.conformance.against.proof import Proof, Status
+from ionian.conformance.against.reach import Gap
+from ionian.conformance.against.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
+from ionian.conformance.campaign import Campaign
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import abridged, counted, duration, listed, number
 from ionian.report.caveats import uncovered
 from ionian.report.code_proof import line_ranges
 from ionian.report.conformance import SCREEN, describe_setting, print_failure
 from ionian.report.printing import console, put, verdict_line
-from model_check.behaviour.progress import live
-from model_check.behaviour.wording import abridged, counted, duration, listed, number
 
 _LABEL = 11
 _MOST_EVENTS = 8

@@ -8,14 +8,14 @@ from collections.abc import Iterable
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.words.wording import counted
+from ionian.model_check.study.dominoes import Dominoes
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lanes import print_lanes
 from ionian.report.printing import print_next, put
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.wording import counted
-from model_check.study.dominoes import Dominoes
-from proofs.rules.card import ASSUMED, Card, place_of
-from proofs.rules.excerpts import Excerpt
+from ionian.shipped_proofs.rules.card import ASSUMED, Card, place_of
+from ionian.shipped_proofs.rules.excerpts import Excerpt
 
 
 def print_card(out: Console, card: Card, fallen: Dominoes | None = None) -> None:

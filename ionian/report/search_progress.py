@@ -8,11 +8,11 @@ from contextlib import AbstractContextManager
 from rich.console import Console
 from rich.text import Text
 
-from model_check.behaviour.progress import live
-from model_check.behaviour.wording import counted, in_bytes, number
-from model_check.explore.check import Result
-from model_check.explore.contract import Progress
-from model_check.explore.estimate import DISK_BYTES, estimate
+from ionian.model_check.explore.check import Result
+from ionian.model_check.explore.contract import Progress
+from ionian.model_check.explore.estimate import DISK_BYTES, estimate
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import counted, in_bytes, number
 
 
 def live_progress(

@@ -10,24 +10,24 @@ from dataclasses import dataclass
 import click
 from rich.console import Console
 
-from conformance.judging.describe import capitalized, describe_fault, name_nodes
-from conformance.judging.views import describe_node
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import Fault
-from impl.simulation.history import Operation as ClientOperation
-from impl.simulation.latency import MILLISECOND, SECOND
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import READS
+from ionian.conformance.judges.describe import capitalized, describe_fault, name_nodes
+from ionian.conformance.judges.views import describe_node
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import Fault
+from ionian.impl.simulation.history import Operation as ClientOperation
+from ionian.impl.simulation.latency import MILLISECOND, SECOND
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import READS
+from ionian.model_check.histories import MODELS, Result
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged, as_json
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
+from ionian.model_check.shared.words.wording import counted, number
 from ionian.report.caveats import uncovered
 from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
 from ionian.report.printing import put, verdict_line
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, not_covered
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.itf import Json
-from model_check.behaviour.verdict import EXIT_STATUS, Judged, as_json
-from model_check.behaviour.wording import counted, number
-from model_check.histories import MODELS, Result
 
 _FAULTS = 4
 """The number of faults shown with a violation."""

@@ -9,12 +9,12 @@ import io
 from collections.abc import Collection
 from typing import Any
 
+from ionian.model_check.explore.check import Result, check
+from ionian.model_check.prove.on_demand import prover
+from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.report.check import print_result
 from ionian.report.printing import console
-from model_check.behaviour.scope_limits import searchable
-from model_check.explore.check import Result, check
-from model_check.prove.on_demand import prover
-from spec.language import Protocol, Scope
+from ionian.spec.language import Protocol, Scope
 
 
 def assert_holds(

@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
+from ionian.model_check.progress.runs import Lasso
+from ionian.model_check.progress.theorems import Assumption, Theorem
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.report.counterexample import print_trace
 from ionian.report.printing import print_judgement, print_origin, put
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.trace import Origin
-from model_check.behaviour.wording import counted, duration, number, summary_of
-from model_check.progress.runs import Lasso
-from model_check.progress.theorems import Assumption, Theorem
-from proofs.catalogue import formula
-from spec.language import Protocol, ir
+from ionian.shipped_proofs.catalogue import formula
+from ionian.spec.language import Protocol, ir
 
 if TYPE_CHECKING:
-    from model_check.progress.checking import Checked
+    from ionian.model_check.progress.checking import Checked
 
 
 def print_heading(out: Console, name: str, place: ir.Place) -> None:

@@ -9,12 +9,12 @@ from functools import partial
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.explore.thorough import Climb
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.check import BOX, print_result, reductions
 from ionian.report.printing import print_judgement, put
-from model_check.behaviour.trace import scope_option
-from model_check.behaviour.wording import counted, duration, number
-from model_check.explore.thorough import Climb
-from spec.language import Rung
+from ionian.spec.language import Rung
 
 _WIDEST_SCOPE = 31
 """With wider headings, a row must be tighter to fit into 80 columns."""

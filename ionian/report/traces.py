@@ -14,16 +14,13 @@ from typing import Any
 from rich.console import Console
 from rich.text import Text
 
-from ionian.report.files import labelled, print_file_caveats
-from ionian.report.printing import print_verdict_on_file, put
-from ionian.report.recording import Divergence, Event, Recording
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.inputs.file import cut_off_caveat
-from model_check.behaviour.wording import counted, duration
-from model_check.traces.monitor.rules import MonitorReport
-from model_check.traces.raft_rules import NAMED, OFTEN
-from model_check.traces.reasons import guard_text
-from model_check.traces.verdict import (
+from ionian.model_check.shared.inputs.file import cut_off_caveat
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import counted, duration
+from ionian.model_check.traces.monitor.rules import MonitorReport
+from ionian.model_check.traces.raft_rules import NAMED, OFTEN
+from ionian.model_check.traces.reasons import guard_text
+from ionian.model_check.traces.verdict import (
     CLIENTS_NOT_CHECKED,
     NOT_ALL_TRIED,
     NOT_SEEN,
@@ -31,7 +28,10 @@ from model_check.traces.verdict import (
     Result,
     by_kind,
 )
-from spec.raft import Raft
+from ionian.report.files import labelled, print_file_caveats
+from ionian.report.printing import print_verdict_on_file, put
+from ionian.report.recording import Divergence, Event, Recording
+from ionian.spec.raft import Raft
 
 _LONGEST_SHOWN = 360
 """The greatest length of a shown line, in characters: five lines of a terminal."""

@@ -10,24 +10,24 @@ from dataclasses import replace
 
 from rich.console import Console
 
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.ledger import ledger_of
+from ionian.model_check.prove.needs import Link
+from ionian.model_check.prove.obligations import IMPLICATION
+from ionian.model_check.prove.why import Why
+from ionian.model_check.prove.wrong_steps import Confirmed
+from ionian.model_check.shared.explaining.explain import body_of, narrow, shown_place
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.words.wording import abridged, listed
+from ionian.model_check.study.definitions import helpers_in
+from ionian.model_check.study.dominoes import Dominoes
+from ionian.model_check.study.record import Property
 from ionian.report.dominoes import print_dominoes
 from ionian.report.lanes import print_lanes
 from ionian.report.printing import put
-from model_check.behaviour.explain import body_of, narrow, shown_place
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.wording import abridged, listed
-from model_check.prove.definedness import DEFINED
-from model_check.prove.ledger import ledger_of
-from model_check.prove.needs import Link
-from model_check.prove.obligations import IMPLICATION
-from model_check.prove.why import Why
-from model_check.prove.wrong_steps import Confirmed
-from model_check.study.definitions import helpers_in
-from model_check.study.dominoes import Dominoes
-from model_check.study.record import Property
-from spec.language import Map, Protocol, State, ir
-from spec.language.context import activate
-from spec.language.values import show
+from ionian.spec.language import Map, Protocol, State, ir
+from ionian.spec.language.context import activate
+from ionian.spec.language.values import show
 
 _MOST_OPEN = 4
 

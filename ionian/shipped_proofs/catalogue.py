@@ -9,11 +9,11 @@ import textwrap
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
-from model_check.prove.definedness import DEFINED
-from model_check.prove.needs import Link, Needs
-from model_check.prove.obligations import IMPLICATION
-from spec.language import Protocol, ir
-from spec.language.live.reading import reading_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.needs import Link, Needs
+from ionian.model_check.prove.obligations import IMPLICATION
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.reading import reading_of
 
 PROVED = "what is proved"
 """The topic of the spec's own properties and mappings."""

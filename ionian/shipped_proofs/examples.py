@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.bounded.counterexample import InductionSteps
-from model_check.prove.finite_models import SLOTS, sizes_of_clusters
-from spec.language import IonianError, Protocol, Scope, State, Step
+from ionian.model_check.bounded.counterexample import InductionSteps
+from ionian.model_check.prove.finite_models import SLOTS, sizes_of_clusters
+from ionian.spec.language import IonianError, Protocol, Scope, State, Step
 
 
 @dataclass(frozen=True)

@@ -11,23 +11,23 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.progress import announce
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Trace, spec_reference
-from model_check.prove.inheritance import Inheritance
-from model_check.prove.ledger import read_ledger, users_of
-from model_check.prove.proof import prove
-from model_check.prove.provable import check_provable
-from model_check.prove.result import Proof
-from model_check.prove.sort_order import default_order
-from model_check.prove.switched_off import provable_part
-from model_check.study.dominoes import Dominoes, dominoes
-from proofs import SHIPPED, shipped_proof
-from spec.language import Protocol, SpecError, ir
-from spec.language.errors import is_shipped
-from spec.language.live.marks import is_generated
-from spec.language.live.reading import reading_of
-from spec.language.protocol import joined_class
+from ionian.model_check.prove.inheritance import Inheritance
+from ionian.model_check.prove.ledger import read_ledger, users_of
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.sort_order import default_order
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.progress import announce
+from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.model_check.study.dominoes import Dominoes, dominoes
+from ionian.proofs import SHIPPED, shipped_proof
+from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language.errors import is_shipped
+from ionian.spec.language.live.marks import is_generated
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.protocol import joined_class
 
 Load = Callable[[], type[Protocol]]
 

@@ -8,15 +8,15 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.trace import spec_reference
-from model_check.prove.proof import prove
-from model_check.prove.result import Proof
-from model_check.prove.selection import Selection
-from model_check.study.fewer_lemmas import without_lemmas
-from model_check.study.names import Meaning
-from proofs.inherited import Load, prove_with_inherited, with_all_lemmas
-from proofs.properties import names_of
-from spec.language import Protocol, SpecError
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.shared.running.trace import spec_reference
+from ionian.model_check.study.fewer_lemmas import without_lemmas
+from ionian.model_check.study.names import Meaning
+from ionian.shipped_proofs.inherited import Load, prove_with_inherited, with_all_lemmas
+from ionian.shipped_proofs.properties import names_of
+from ionian.spec.language import Protocol, SpecError
 
 
 def prove_named(

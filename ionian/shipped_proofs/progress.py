@@ -17,9 +17,9 @@ from __future__ import annotations
 
 import importlib
 
-from model_check.behaviour.specs import SHIPPED as SPECS
-from model_check.behaviour.specs import find_protocol
-from spec.language import Protocol, SpecError
+from ionian.model_check.shared.loading.specs import SHIPPED as SPECS
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Protocol, SpecError
 
 SHIPPED = {"paxos": "PaxosProgress", "multi-paxos": "MultiPaxosProgress", "raft": "RaftProgress"}
 """The spec's name, and the class in the module of that name."""
@@ -29,7 +29,7 @@ def find_progress(reference: str) -> type[Protocol]:
     """The protocol with its theorems of progress that SPEC names."""
     name = reference.replace("_", "-")
     if name in SHIPPED:
-        module = importlib.import_module(f"proofs.progress.{name.replace('-', '_')}")
+        module = importlib.import_module(f"ionian.shipped_proofs.progress.{name.replace('-', '_')}")
         found: type[Protocol] = getattr(module, SHIPPED[name])
         return found
     if name in SPECS:

@@ -12,10 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from model_check.study.names import Names
-from model_check.study.record import Property
-from proofs.properties import paxos, raft
-from spec.language import Protocol
+from ionian.model_check.study.names import Names
+from ionian.model_check.study.record import Property
+from ionian.proofs.paxos.properties import arguments as paxos
+from ionian.proofs.raft.properties import arguments as raft
+from ionian.spec.language import Protocol
 
 BY_SPEC = {"raft": raft.PROPERTIES, "paxos": paxos.PROPERTIES}
 _SYNONYMS = {

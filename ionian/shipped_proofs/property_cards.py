@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from functools import partial
 
-from model_check.prove.ledger import read_ledger
-from model_check.study.card import Places, PropertyCard
-from proofs import shipped_proof
-from proofs.properties import recorded_base, records_of
-from proofs.rules.card import code_of
-from proofs.rules.excerpts import guards
-from spec.language import Protocol, ir
-from spec.language.values import rule_id
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.study.card import Places, PropertyCard
+from ionian.proofs import shipped_proof
+from ionian.shipped_proofs.properties import recorded_base, records_of
+from ionian.shipped_proofs.rules.card import code_of
+from ionian.shipped_proofs.rules.excerpts import guards
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.values import rule_id
 
 
 def property_cards(protocol: type[Protocol]) -> dict[str, PropertyCard]:

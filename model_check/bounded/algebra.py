@@ -5,8 +5,8 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
-from model_check.bounded.values import (
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
+from ionian.model_check.bounded.values import (
     Domains,
     Element,
     Entries,
@@ -20,7 +20,7 @@ from model_check.bounded.values import (
     Value,
     ordinal,
 )
-from spec.language.types import (
+from ionian.spec.language.types import (
     Type,
 )
 

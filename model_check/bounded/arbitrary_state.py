@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from model_check.bounded.circuit import FALSE, Literal
-from model_check.bounded.expressions import Evaluator
-from model_check.bounded.values import (
+from ionian.model_check.bounded.circuit import FALSE, Literal
+from ionian.model_check.bounded.expressions import Evaluator
+from ionian.model_check.bounded.values import (
     Element,
     Entries,
     Mask,
@@ -22,10 +22,10 @@ from model_check.bounded.values import (
     Value,
     Variables,
 )
-from spec.language import ir
-from spec.language.edge.capping import all_parts_fit
-from spec.language.edge.inlining import Inliner
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.edge.capping import all_parts_fit
+from ionian.spec.language.edge.inlining import Inliner
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -41,7 +41,7 @@ from spec.language.types import (
 )
 
 if TYPE_CHECKING:
-    from model_check.bounded.steps import Encoder
+    from ionian.model_check.bounded.steps import Encoder
 
 
 @dataclass

@@ -16,16 +16,23 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.evaluation import attempts, guarded
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
-from model_check.behaviour.nesting import blaming_nesting
-from model_check.behaviour.overflow import Attempt, despite_history
-from model_check.behaviour.refusal import no_initial_state
-from model_check.behaviour.spec_caveats import unasked
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import (
+from ionian.model_check.bounded.circuit import TRUE, Answer, Literal, Solver
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.bounded.symmetry_breaking import Precedence
+from ionian.model_check.bounded.timeout import TIMEOUT, within
+from ionian.model_check.bounded.unrolling import Unrolling, evaluate
+from ionian.model_check.bounded.values import Variables
+from ionian.model_check.explore.contract import ending_in_order
+from ionian.model_check.explore.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.explaining.refusal import no_initial_state
+from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.running.evaluation import attempts, guarded
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
+from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
+from ionian.model_check.shared.verdicts.spec_caveats import unasked
+from ionian.model_check.shared.verdicts.verdict import (
     Bounds,
     EngineError,
     EngineResult,
@@ -33,17 +40,10 @@ from model_check.behaviour.verdict import (
     resolve_names,
     words_of_start,
 )
-from model_check.behaviour.wording import counted
-from model_check.bounded.circuit import TRUE, Answer, Literal, Solver
-from model_check.bounded.steps import Encoder
-from model_check.bounded.symmetry_breaking import Precedence
-from model_check.bounded.timeout import TIMEOUT, within
-from model_check.bounded.unrolling import Unrolling, evaluate
-from model_check.bounded.values import Variables
-from model_check.explore.contract import ending_in_order
-from model_check.explore.cross_check import Claim, CrossCheck, cross_check
-from spec.language import IonianError, Protocol, ir
-from spec.language.protocol import refresh
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.protocol import refresh
 
 
 @dataclass(kw_only=True, repr=False)

@@ -11,16 +11,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import MISSING, dataclass, fields
 from typing import Any
 
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.verdict import EngineError, as_json
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import Answer, Literal, Solver
-from model_check.bounded.steps import Encoder
-from model_check.bounded.unrolling import Unrolling, evaluate
-from model_check.bounded.values import Mask, Optional, Slots, Table, Value
-from spec.language import Protocol, SpecError, State, Step, ir
-from spec.language.protocol import within_scope
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import Answer, Literal, Solver
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.bounded.unrolling import Unrolling, evaluate
+from ionian.model_check.bounded.values import Mask, Optional, Slots, Table, Value
+from ionian.model_check.shared.explaining.explain import Explanation, explain
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.verdicts.verdict import EngineError, as_json
+from ionian.spec.language import Protocol, SpecError, State, Step, ir
+from ionian.spec.language.protocol import within_scope
 
 DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an expression without a value."""

@@ -12,9 +12,9 @@ import operator
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from model_check.bounded.algebra import Algebra
-from model_check.bounded.circuit import FALSE, TRUE, Literal
-from model_check.bounded.values import (
+from ionian.model_check.bounded.algebra import Algebra
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.values import (
     Element,
     Entries,
     Mask,
@@ -27,9 +27,9 @@ from model_check.bounded.values import (
     Variables,
     ordinal,
 )
-from spec.language import ir
-from spec.language.edge.conditions import in_numbers
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import in_numbers
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     IntType,

@@ -14,25 +14,31 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.evaluation import TYPE_INVARIANT
-from model_check.behaviour.gate import Grounds
-from model_check.behaviour.nesting import blaming_nesting
-from model_check.behaviour.overflow import Attempt, despite_history
-from model_check.behaviour.trace import Origin
-from model_check.behaviour.verdict import EngineResult, Verdict, resolve_names
-from model_check.behaviour.wording import counted
-from model_check.bounded.bmc import BmcResult, beyond_solvers, bmc_as_a_part, reason, temporal_names
-from model_check.bounded.circuit import FALSE, Answer, Literal, Solver
-from model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
-from model_check.bounded.slots import outgrows_slots
-from model_check.bounded.timeout import within
-from model_check.explore import interpreter, memory
-from model_check.explore.contract import Options, Outcome, ending_in_order
-from model_check.explore.cross_check import Claim, CrossCheck, cross_check
-from spec.language import IonianError, Protocol, ScopeError, State
-from spec.language.protocol import refresh
-from spec.quorums import symmetric
+from ionian.model_check.bounded.bmc import (
+    BmcResult,
+    beyond_solvers,
+    bmc_as_a_part,
+    reason,
+    temporal_names,
+)
+from ionian.model_check.bounded.circuit import FALSE, Answer, Literal, Solver
+from ionian.model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
+from ionian.model_check.bounded.slots import outgrows_slots
+from ionian.model_check.bounded.timeout import within
+from ionian.model_check.explore import interpreter, memory
+from ionian.model_check.explore.contract import Options, Outcome, ending_in_order
+from ionian.model_check.explore.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.gate import Grounds
+from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
+from ionian.model_check.shared.verdicts.verdict import EngineResult, Verdict, resolve_names
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError, Protocol, ScopeError, State
+from ionian.spec.language.protocol import refresh
+from ionian.spec.quorums import symmetric
 
 _SMALL = 2 << 20
 """CPython explores states of this size, in bytes, in less time than a program takes to compile."""
@@ -342,7 +348,7 @@ class _Attempt:
         )
         if visited or outcome.memory <= limit:
             return outcome, visited
-        from model_check.explore import native  # noqa: PLC0415  # only this search needs the compiler
+        from ionian.model_check.explore import native  # noqa: PLC0415  # only this search needs the compiler
 
         return native.explore_for(
             self.protocol, replace(options, max_memory=before + self.max_memory), state

@@ -8,11 +8,11 @@ all combinations are written out, and the solver has nothing to choose.
 
 from __future__ import annotations
 
-from model_check.bounded.circuit import FALSE, TRUE, Literal
-from model_check.bounded.expressions import Evaluator
-from model_check.bounded.steps import Encoder, Executor
-from model_check.bounded.values import Variables
-from spec.language import Protocol, ir
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.expressions import Evaluator
+from ionian.model_check.bounded.steps import Encoder, Executor
+from ionian.model_check.bounded.values import Variables
+from ionian.spec.language import Protocol, ir
 
 
 class Abstraction:

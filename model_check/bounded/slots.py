@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from model_check.bounded.algebra import Algebra
-from model_check.bounded.circuit import Answer, Literal, Solver
-from model_check.bounded.counterexample import MASK_LIMIT, InductionSteps
-from model_check.bounded.steps import Encoder
-from model_check.bounded.unrolling import Unrolling
-from model_check.bounded.values import Entries, Optional, Record, Slots, Table, Value
+from ionian.model_check.bounded.algebra import Algebra
+from ionian.model_check.bounded.circuit import Answer, Literal, Solver
+from ionian.model_check.bounded.counterexample import MASK_LIMIT, InductionSteps
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.bounded.unrolling import Unrolling
+from ionian.model_check.bounded.values import Entries, Optional, Record, Slots, Table, Value
 
 
 def outgrows_slots(steps: InductionSteps, solver: Solver, deadline: float | None) -> Answer:

@@ -12,12 +12,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from model_check.behaviour.known_kinds import refuse_unknown_kinds
-from model_check.bounded.algebra import Algebra
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
-from model_check.bounded.expressions import Evaluator
-from model_check.bounded.values import (
+from ionian.model_check.bounded.algebra import Algebra
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
+from ionian.model_check.bounded.expressions import Evaluator
+from ionian.model_check.bounded.values import (
     MASK_LIMIT,
     Domains,
     Element,
@@ -26,9 +25,10 @@ from model_check.bounded.values import (
     Value,
     Variables,
 )
-from spec.language import Protocol, Step, ir
-from spec.language.edge.steps import explicit
-from spec.language.types import SetType, Type, closure
+from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
+from ionian.spec.language import Protocol, Step, ir
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import SetType, Type, closure
 
 
 class Executor(Evaluator):

@@ -8,12 +8,12 @@ appear in their order.
 
 from __future__ import annotations
 
-from model_check.bounded.circuit import FALSE, TRUE, Literal
-from model_check.bounded.steps import Encoder, Move
-from model_check.bounded.values import Element, Value
-from spec.language import Sort
-from spec.language.types import Type
-from spec.quorums import symmetric
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.steps import Encoder, Move
+from ionian.model_check.bounded.values import Element, Value
+from ionian.spec.language import Sort
+from ionian.spec.language.types import Type
+from ionian.spec.quorums import symmetric
 
 
 class Precedence:

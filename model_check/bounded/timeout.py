@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TypeVar
 
-from model_check.behaviour.verdict import EngineResult
-from model_check.explore.time_limit import TimeLimit
+from ionian.model_check.explore.time_limit import TimeLimit
+from ionian.model_check.shared.verdicts.verdict import EngineResult
 
 R = TypeVar("R", bound=EngineResult)
 TIMEOUT = "timeout"

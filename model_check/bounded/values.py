@@ -21,10 +21,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
-from model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
-from spec.language import Map, Protocol, Seq, State, Window
-from spec.language.edge.room import sizes_with_room, too_much_room
-from spec.language.types import (
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
+from ionian.spec.language import Map, Protocol, Seq, State, Window
+from ionian.spec.language.edge.room import sizes_with_room, too_much_room
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     IntType,
@@ -40,7 +40,7 @@ from spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from spec.language.values import sort_key
+from ionian.spec.language.values import sort_key
 
 MASK_LIMIT = 128
 """By default, a set with at most this many possible members has a literal for each."""

@@ -13,7 +13,7 @@ import hashlib
 from contextlib import suppress
 from pathlib import Path
 
-from model_check.behaviour.cache_folder import cache_root
+from ionian.model_check.shared.process.cache_folder import cache_root
 
 
 def read(description: str) -> bytes:

@@ -10,8 +10,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
-from spec.language import Protocol, ir
-from spec.language.types import EnumType, SortType, Type
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import EnumType, SortType, Type
 
 COSTLY = 200_000
 """CPython needs some 20 ms for this. Anything cheaper is priced by the size of the state."""

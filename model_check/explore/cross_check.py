@@ -13,20 +13,20 @@ from collections import Counter, deque
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.deadline import check_deadline
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.gate import no_step
-from model_check.behaviour.progress import verdict_is_known
-from model_check.behaviour.quorum_notes import unmet
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import as_json, confirm
-from model_check.explore.cost import COSTLY, Costs
-from model_check.explore.interpreter import Checks, RefinementMapping
-from spec.language import Protocol, Scope, ScopeError, State, Step, ir
-from spec.language.choices import initial_choices
-from spec.language.protocol import kind_names, within_scope
+from ionian.model_check.explore.cost import COSTLY, Costs
+from ionian.model_check.explore.interpreter import Checks, RefinementMapping
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.model_check.shared.process.progress import verdict_is_known
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.gate import no_step
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.model_check.shared.verdicts.verdict import as_json, confirm
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.spec.language import Protocol, Scope, ScopeError, State, Step, ir
+from ionian.spec.language.choices import initial_choices
+from ionian.spec.language.protocol import kind_names, within_scope
 
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""

@@ -11,13 +11,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from model_check.behaviour.evaluation import successors
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EngineError, confirm
-from model_check.explore.interpreter import Permutation, permute
-from spec.language import Protocol, Scope, Sort, State, Step, ir
-from spec.language.types import SortType
+from ionian.model_check.explore.interpreter import Permutation, permute
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
+from ionian.spec.language import Protocol, Scope, Sort, State, Step, ir
+from ionian.spec.language.types import SortType
 
 
 def with_distinct_values(

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from spec.language import ir
-from spec.language.edge.flow import Flow, continued
-from spec.language.edge.lookups import is_stored
-from spec.language.edge.steps import explicit
+from ionian.spec.language import ir
+from ionian.spec.language.edge.flow import Flow, continued
+from ionian.spec.language.edge.lookups import is_stored
+from ionian.spec.language.edge.steps import explicit
 
 
 def may_lack_steps(protocol: ir.ProtocolIR) -> set[str]:

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import Protocol, State, Step
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Protocol, State, Step
 
 
 def with_actions(protocol: Protocol, names: Collection[str]) -> Protocol:

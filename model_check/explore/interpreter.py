@@ -15,20 +15,9 @@ from dataclasses import dataclass, fields, is_dataclass
 from functools import cached_property
 from typing import Any
 
-from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.evaluation import (
-    DEADLOCK,
-    TYPE_INVARIANT,
-    abstraction,
-    attempts,
-    guarded,
-    may_end,
-    successors,
-    well_typed,
-)
-from model_check.explore import memory
-from model_check.explore.audit.sample import Sample
-from model_check.explore.contract import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.audit.sample import Sample
+from ionian.model_check.explore.contract import (
     BY_STUTTER,
     ActionCoverage,
     Options,
@@ -38,12 +27,23 @@ from model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from model_check.explore.estimate import estimate
-from model_check.explore.reduction.messages import MessageReduction, only_sends
-from spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir
-from spec.language.errors import LeavesScope
-from spec.language.values import elements
-from spec.quorums import symmetric
+from ionian.model_check.explore.estimate import estimate
+from ionian.model_check.explore.reduction.messages import MessageReduction, only_sends
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.running.evaluation import (
+    DEADLOCK,
+    TYPE_INVARIANT,
+    abstraction,
+    attempts,
+    guarded,
+    may_end,
+    successors,
+    well_typed,
+)
+from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir
+from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language.values import elements
+from ionian.spec.quorums import symmetric
 
 _PROGRESS_EVERY = 0.25
 _LOOK_EVERY = 256

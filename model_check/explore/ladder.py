@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
-from spec.language import IonianError, Protocol, Rung, Scope, ScopeError
-from spec.language.optional_parts import not_taken_over
+from ionian.spec.language import IonianError, Protocol, Rung, Scope, ScopeError
+from ionian.spec.language.optional_parts import not_taken_over
 
 EXAMPLE = 'scope_ladder = (Rung(Scope(node=3), shows=("a rule",)), Rung(Scope(node=5)))'
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import psutil
 
-from model_check.behaviour.wording import in_bytes
-from model_check.explore.contract import Stopped
+from ionian.model_check.explore.contract import Stopped
+from ionian.model_check.shared.words.wording import in_bytes
 
 _SHARE = 0.8
 """The part of the available memory that a search takes if it has no limit of its own."""

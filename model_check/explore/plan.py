@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.history import unread_history
-from model_check.behaviour.verdict import check_names, properties_of
-from model_check.explore.audit.reference import is_affordable
-from model_check.explore.contract import Options, Save
-from model_check.explore.liveness.wanted import wanted
-from model_check.explore.reduction.covering import obstacle
-from model_check.explore.reduction.locality import NotLocal, Unsuited
-from model_check.explore.reduction.message_sets import hindrances, received_sets
-from model_check.explore.reduction.messages import message_sets
-from model_check.explore.spelling.steps import respelled, searched
-from spec.language import IonianError, Protocol, ir
-from spec.language.errors import is_shipped, short_path
+from ionian.model_check.explore.audit.reference import is_affordable
+from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.explore.liveness.wanted import wanted
+from ionian.model_check.explore.reduction.covering import obstacle
+from ionian.model_check.explore.reduction.locality import NotLocal, Unsuited
+from ionian.model_check.explore.reduction.message_sets import hindrances, received_sets
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.spelling.steps import respelled, searched
+from ionian.model_check.shared.running.history import unread_history
+from ionian.model_check.shared.verdicts.verdict import check_names, properties_of
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.errors import is_shipped, short_path
 
 ENGINES = ("native", "interpreter")
 ONE_PROCESS = "--save, --resume and --on ray have no diagrams"
@@ -83,7 +83,7 @@ def _boxes_if_possible(
     save, without = options.save, replace(options, boxes=False)
     if options.engine != "native":
         return without, "only the native engine has them"
-    from model_check.explore.native.boxes import journal, premise  # noqa: PLC0415  # it loads LLVM
+    from ionian.model_check.explore.native.boxes import journal, premise  # noqa: PLC0415  # it loads LLVM
 
     inner = journal.for_states(save) if save else None
     if gave_up:
@@ -105,7 +105,7 @@ def _boxes_if_possible(
 def _is_as_written(save: Save | None) -> bool:
     if save is None or not save.resume:
         return False
-    from model_check.explore.native.storing import saved  # noqa: PLC0415  # it loads LLVM
+    from ionian.model_check.explore.native.storing import saved  # noqa: PLC0415  # it loads LLVM
 
     return saved.is_as_written(save)
 

@@ -20,16 +20,15 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from model_check.behaviour.evaluation import attempts, guarded
-from model_check.explore.contract import (
+from ionian.model_check.explore.contract import (
     ActionCoverage,
     Figures,
     Progress,
     Violation,
     ending_in_order,
 )
-from model_check.explore.interpreter import Checks
-from model_check.explore.walk_guide import (
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.explore.walk_guide import (
     Guide,
     new_guide,
     note_actions,
@@ -41,8 +40,9 @@ from model_check.explore.walk_guide import (
     wear,
     weighted_action,
 )
-from spec.language import Protocol, State
-from spec.language.errors import LeavesScope
+from ionian.model_check.shared.running.evaluation import attempts, guarded
+from ionian.spec.language import Protocol, State
+from ionian.spec.language.errors import LeavesScope
 
 _MASK = (1 << 64) - 1
 

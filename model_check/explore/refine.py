@@ -9,19 +9,19 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.scope_limits import searchable
-from model_check.behaviour.switches import switches_off
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import EngineError
-from model_check.explore.check import Result, search
-from model_check.explore.contract import Options, Progress, Save
-from model_check.explore.interpreter import RefinementMapping
-from model_check.explore.search_caveats import extent
-from model_check.explore.spec_digest import spec_digest
-from model_check.explore.time_limit import in_time, one_clock
-from spec.language import IonianError, Protocol, State, ir
+from ionian.model_check.explore.check import Result, search
+from ionian.model_check.explore.contract import Options, Progress, Save
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.explore.search_caveats import extent
+from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.model_check.explore.time_limit import in_time, one_clock
+from ionian.model_check.shared.loading.scope_limits import searchable
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.model_check.shared.running.switches import switches_off
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import IonianError, Protocol, State, ir
 
 
 @dataclass(kw_only=True, repr=False)

@@ -11,15 +11,15 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.no_effect import declared_in_vain
-from model_check.behaviour.verdict import Judged, as_json
-from model_check.behaviour.wording import counted
-from model_check.explore.contract import Progress
-from model_check.explore.result import Result
-from model_check.explore.rule_removal import Experiment, RemovalResult, search_all
-from spec.language import Protocol, Scope
-from spec.rules import is_shipped
+from ionian.model_check.explore.contract import Progress
+from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.rule_removal import Experiment, RemovalResult, search_all
+from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
+from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.rules import is_shipped
 
 SECONDS_WITH_ALL_RULES = 10.0
 """For each scope. A search that finds nothing visits all states, and may take hours."""

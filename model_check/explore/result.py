@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.gate import Grounds
-from model_check.behaviour.shown import Shown
-from model_check.behaviour.verdict import Bounds, EngineResult
-from model_check.explore import search_caveats
-from model_check.explore.contract import Outcome
-from spec.language import Scope
+from ionian.model_check.explore import search_caveats
+from ionian.model_check.explore.contract import Outcome
+from ionian.model_check.shared.verdicts.gate import Grounds
+from ionian.model_check.shared.verdicts.verdict import Bounds, EngineResult
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.shown import Shown
+from ionian.spec.language import Scope
 
 
 @dataclass(kw_only=True, repr=False)

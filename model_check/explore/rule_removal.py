@@ -14,20 +14,20 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import as_json, confirm, properties_of, violation
-from model_check.explore.check import Result, check
-from model_check.explore.contract import Progress
-from model_check.explore.distinct_values import with_distinct_values
-from model_check.explore.fewer_actions import with_actions, without_needless_steps
-from model_check.explore.ladder import Ladder
-from model_check.explore.reduction.messages import is_eager_by_default
-from spec.language import IonianError, Protocol, Rung, Scope, State, ir
-from spec.language.context import QuorumSystem
-from spec.language.switches import switches_for
-from spec.language.values import rule_id
-from spec.rules import BY_SPEC, Search, is_shipped
+from ionian.model_check.explore.check import Result, check
+from ionian.model_check.explore.contract import Progress
+from ionian.model_check.explore.distinct_values import with_distinct_values
+from ionian.model_check.explore.fewer_actions import with_actions, without_needless_steps
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.reduction.messages import is_eager_by_default
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation
+from ionian.spec.language import IonianError, Protocol, Rung, Scope, State, ir
+from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.switches import switches_for
+from ionian.spec.language.values import rule_id
+from ionian.spec.rules import BY_SPEC, Search, is_shipped
 
 
 @dataclass(frozen=True)

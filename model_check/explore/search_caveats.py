@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.edge import sorts_passed, unjudged_runs
-from model_check.behaviour.evaluation import DEADLOCK
-from model_check.behaviour.fairness import Fairness, fair_actions
-from model_check.behaviour.gate import NO_PROPERTY, no_step
-from model_check.behaviour.no_effect import misspelled_settings
-from model_check.behaviour.spec_caveats import unasked
-from model_check.behaviour.trace import scope_option
-from model_check.behaviour.wording import counted
-from model_check.explore.ladder import Ladder
-from spec.language import Protocol
-from spec.language.protocol import sort_option
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.shared.running.edge import sorts_passed, unjudged_runs
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.fairness import Fairness, fair_actions
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.verdicts.gate import NO_PROPERTY, no_step
+from ionian.model_check.shared.verdicts.no_effect import misspelled_settings
+from ionian.model_check.shared.verdicts.spec_caveats import unasked
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import Protocol
+from ionian.spec.language.protocol import sort_option
 
 if TYPE_CHECKING:
-    from model_check.explore.result import Result
+    from ionian.model_check.explore.result import Result
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
 _MOST_NAMED = 10

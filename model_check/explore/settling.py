@@ -15,17 +15,17 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
-from model_check.behaviour.trace import Origin
-from model_check.behaviour.verdict import properties_of
-from model_check.explore.contract import Options
-from model_check.explore.random_walks import Task, walk
-from model_check.explore.reduction.message_sets import evaluated, hindrances, received_sets
-from model_check.explore.reduction.messages import message_sets
-from model_check.explore.reduction.monotone import reads
-from model_check.explore.result import Result
-from model_check.explore.spelling.steps import respelled
-from model_check.explore.time_limit import in_time
-from spec.language import Protocol, SpecError, ir
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.random_walks import Task, walk
+from ionian.model_check.explore.reduction.message_sets import evaluated, hindrances, received_sets
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.model_check.explore.time_limit import in_time
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.verdict import properties_of
+from ionian.spec.language import Protocol, SpecError, ir
 
 Claims: TypeAlias = Sequence[ir.Property]
 Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.trace import Origin, Trace
-from model_check.explore.interpreter import Checks
-from spec.language import SpecError, State, Step, ir
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import SpecError, State, Step, ir
 
 
 def shortened(checks: Checks, first: State, steps: Sequence[Step]) -> Trace | None:

@@ -9,25 +9,31 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.gate import NO_PROPERTY, Grounds, no_step
-from model_check.behaviour.overflow import Attempt, despite_history
-from model_check.behaviour.refusal import no_initial_state
-from model_check.behaviour.scope_limits import searchable
-from model_check.behaviour.shown import Shown
-from model_check.behaviour.spec_caveats import unasked
-from model_check.behaviour.trace import Origin, replay_path
-from model_check.behaviour.verdict import EngineResult, Verdict, check_names, confirm, resolve_names
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.check import ENGINES
-from model_check.explore.contract import Progress, interruptible, with_some_engine
-from model_check.explore.liveness.wanted import temporal
-from model_check.explore.random_walks import Task, Walked
-from model_check.explore.random_walks import walk as walk_by_interpreter
-from model_check.explore.search_caveats import UNAUDITED
-from model_check.explore.spelling.steps import respelled
-from spec.language import IonianError, Protocol
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.check import ENGINES
+from ionian.model_check.explore.contract import Progress, interruptible, with_some_engine
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.explore.random_walks import Task, Walked
+from ionian.model_check.explore.random_walks import walk as walk_by_interpreter
+from ionian.model_check.explore.search_caveats import UNAUDITED
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.model_check.shared.explaining.refusal import no_initial_state
+from ionian.model_check.shared.loading.scope_limits import searchable
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.trace import Origin, replay_path
+from ionian.model_check.shared.verdicts.gate import NO_PROPERTY, Grounds, no_step
+from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
+from ionian.model_check.shared.verdicts.spec_caveats import unasked
+from ionian.model_check.shared.verdicts.verdict import (
+    EngineResult,
+    Verdict,
+    check_names,
+    confirm,
+    resolve_names,
+)
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.shown import Shown
+from ionian.spec.language import IonianError, Protocol
 
 _SECOND_OPINION = 20_000
 """The steps in which the interpreter looks for a violation after an audit has failed."""
@@ -201,6 +207,6 @@ def _simulate(protocol: Protocol, engine: str, task: Task) -> Simulation:
 def _walk(engine: str) -> Callable[[Protocol, Task], Walked]:
     if engine == "interpreter":
         return walk_by_interpreter
-    from model_check.explore.native.searching.audited_walks import audited_walk  # noqa: PLC0415  # only native runs need LLVM
+    from ionian.model_check.explore.native.searching.audited_walks import audited_walk  # noqa: PLC0415  # only native runs need LLVM
 
     return audited_walk

@@ -5,8 +5,8 @@ from __future__ import annotations
 import hashlib
 from dataclasses import fields, is_dataclass
 
-from spec.language import Protocol, ir
-from spec.language.types import SortType
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import SortType
 
 
 def spec_digest(*parts: object) -> str:

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, TypeAlias
 
-from model_check.behaviour.evaluation import successors
-from model_check.behaviour.scope_limits import searchable
-from spec.language import IonianError, Protocol, State
+from ionian.model_check.shared.loading.scope_limits import searchable
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.spec.language import IonianError, Protocol, State
 
 if TYPE_CHECKING:
     import networkx as nx

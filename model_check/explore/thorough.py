@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.gate import Grounds
-from model_check.behaviour.trace import Origin, spec_reference
-from model_check.behaviour.verdict import EngineResult, as_json
-from model_check.behaviour.wording import counted
-from model_check.explore.check import Result
-from model_check.explore.contract import ending_in_order
-from model_check.explore.ladder import EXAMPLE, Ladder
-from spec.language import IonianError, Protocol, Rung
+from ionian.model_check.explore.check import Result
+from ionian.model_check.explore.contract import ending_in_order
+from ionian.model_check.explore.ladder import EXAMPLE, Ladder
+from ionian.model_check.shared.running.trace import Origin, spec_reference
+from ionian.model_check.shared.verdicts.gate import Grounds
+from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError, Protocol, Rung
 
 _UNREACHED = ("never taken", "never reached", "never possible in this scope")
 """A rung may lack such an action or witness altogether, so `_of_ladder` sums these up itself."""

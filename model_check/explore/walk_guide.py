@@ -21,8 +21,8 @@ from array import array
 from collections.abc import MutableSequence
 from typing import Protocol
 
-from spec.language import ir
-from spec.language.types import SetType
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
 
 
 class Numbers(Protocol):

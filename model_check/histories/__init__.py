@@ -26,10 +26,10 @@ Also in this folder:
   operations that they form.
 """
 
-from model_check.histories.checker import Result, check_history
-from model_check.histories.formats import FORMATS, read_history
-from model_check.histories.history import History, Operation
-from model_check.histories.models import MODELS, KeyValue, Model, Register
+from ionian.model_check.histories.checker import Result, check_history
+from ionian.model_check.histories.formats import FORMATS, read_history
+from ionian.model_check.histories.history import History, Operation
+from ionian.model_check.histories.models import MODELS, KeyValue, Model, Register
 
 __all__ = [
     "FORMATS",

@@ -11,25 +11,25 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.gate import Grounds, caveats_of, objection
-from model_check.behaviour.inputs.file import caveats_of_reading
-from model_check.behaviour.progress import verdict_is_known
-from model_check.behaviour.shown import Shown
-from model_check.behaviour.verdict import Judged
-from model_check.histories.client_order import doubts_about_order
-from model_check.histories.explain import NonLinearizable, explain, gets_as_far
-from model_check.histories.first_value import (
+from ionian.model_check.histories.client_order import doubts_about_order
+from ionian.model_check.histories.explain import NonLinearizable, explain, gets_as_far
+from ionian.model_check.histories.first_value import (
     FirstValue,
     assumed_first_value,
     caveats_of_first_values,
     modest_first,
 )
-from model_check.histories.history import History, Operation, Value
-from model_check.histories.models import REFUSED, Model
-from model_check.histories.search import Stuck, Timeout
-from model_check.histories.timeouts import decide
-from spec.language import IonianError
+from ionian.model_check.histories.history import History, Operation, Value
+from ionian.model_check.histories.models import REFUSED, Model
+from ionian.model_check.histories.search import Stuck, Timeout
+from ionian.model_check.histories.timeouts import decide
+from ionian.model_check.shared.inputs.file import caveats_of_reading
+from ionian.model_check.shared.process.progress import verdict_is_known
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.shown import Shown
+from ionian.spec.language import IonianError
 
 INTERRUPTED = "interrupted"
 Verdict = Literal["linearizable", "not_linearizable", "undecided"]

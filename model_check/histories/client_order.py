@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
-from model_check.behaviour.caveats import Caveat
-from model_check.histories.clock import FINER_CLOCK, by_client
-from model_check.histories.history import Operation
-from model_check.histories.models import Model
-from model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck
+from ionian.model_check.histories.clock import FINER_CLOCK, by_client
+from ionian.model_check.histories.history import Operation
+from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck
+from ionian.model_check.shared.words.caveats import Caveat
 
 _STEPS, _STEPS_EACH = 20_000, 20
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.input_lines import BadLine
-from model_check.histories.history import Operation
+from ionian.model_check.histories.history import Operation
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.shared.words.caveats import Caveat
 
 _A_DATE = 10**9
 """A time from here on is taken as a date: seconds since 1970, or smaller units."""

@@ -10,10 +10,10 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from model_check.histories.history import Operation
-from model_check.histories.models import Model
-from model_check.histories.search import OutOfSteps, Search, Stuck, Timeout
-from model_check.histories.timeouts import decide
+from ionian.model_check.histories.history import Operation
+from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.search import OutOfSteps, Search, Stuck, Timeout
+from ionian.model_check.histories.timeouts import decide
 
 _STEPS = 20_000
 """The number of search steps that may be spent on finding further orders."""

@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.wording import counted
-from model_check.histories.history import Operation, Value, shown
-from model_check.histories.models import Model
+from ionian.model_check.histories.history import Operation, Value, shown
+from ionian.model_check.histories.models import Model
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import counted
 
 UNOBSERVED = "(first value)"
 """Stands for a first value that no operation observes.

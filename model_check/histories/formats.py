@@ -11,21 +11,27 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, Final, Protocol
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
-from model_check.behaviour.inputs.detection import Format, detect, field_pattern, names_pattern
-from model_check.behaviour.inputs.file import InputFile, as_file, readable
-from model_check.behaviour.inputs.log_lines import Fields, Records
-from model_check.behaviour.inputs.spelling import NOTE, as_flag, as_integer, as_word, known_fields
-from model_check.behaviour.inputs.surroundings import Sorted, flattened, sorted_fields
-from model_check.histories.clock import check_units, doubts_about_clock
-from model_check.histories.history import Fault, History, Operation, shown
-from model_check.histories.jepsen import paired
-from model_check.histories.jepsen_files import json_events, logged_events, stored_events
-from model_check.histories.keys import KeyField
-from model_check.histories.models import Model
-from model_check.histories.times import exact_number, read_time
-from model_check.histories.values import KeyNames, read_value
+from ionian.model_check.histories.clock import check_units, doubts_about_clock
+from ionian.model_check.histories.history import Fault, History, Operation, shown
+from ionian.model_check.histories.jepsen import paired
+from ionian.model_check.histories.jepsen_files import json_events, logged_events, stored_events
+from ionian.model_check.histories.keys import KeyField
+from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.times import exact_number, read_time
+from ionian.model_check.histories.values import KeyNames, read_value
+from ionian.model_check.shared.inputs.detection import Format, detect, field_pattern, names_pattern
+from ionian.model_check.shared.inputs.file import InputFile, as_file, readable
+from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.inputs.spelling import (
+    NOTE,
+    as_flag,
+    as_integer,
+    as_word,
+    known_fields,
+)
+from ionian.model_check.shared.inputs.surroundings import Sorted, flattened, sorted_fields
+from ionian.model_check.shared.words.caveats import Caveat
 
 MOST_OPERATIONS = 1_000_000
 

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.inputs.file import Skipped
+from ionian.model_check.shared.inputs.file import Skipped
+from ionian.model_check.shared.words.caveats import Caveat
 
 Value: TypeAlias = "str | int | float | None"
 Outcome: TypeAlias = Literal["ok", "fail", "unknown"]

@@ -9,12 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.histories.edn import Edn
-from model_check.histories.history import Fault, Operation, Outcome, Value
-from model_check.histories.jepsen_files import NEMESIS, Event
-from model_check.histories.keys import KeyField
-from model_check.histories.values import KeyNames, read_value
+from ionian.model_check.histories.edn import Edn
+from ionian.model_check.histories.history import Fault, Operation, Outcome, Value
+from ionian.model_check.histories.jepsen_files import NEMESIS, Event
+from ionian.model_check.histories.keys import KeyField
+from ionian.model_check.histories.values import KeyNames, read_value
+from ionian.model_check.shared.inputs.input_lines import BadLine
 
 _OUTCOMES: Final[Mapping[str, Outcome]] = {"ok": "ok", "fail": "fail", "info": "unknown"}
 _READS: Final = ("read", "get")

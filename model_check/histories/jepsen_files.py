@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from copy import copy
 from dataclasses import dataclass, field
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.behaviour.inputs.detection import field_pattern, names_pattern
-from model_check.behaviour.inputs.file import InputFile, check_text
-from model_check.behaviour.inputs.log_lines import Enclosed, Fields, Records
-from model_check.behaviour.inputs.spelling import as_integer
-from model_check.behaviour.inputs.surroundings import fields_of_text, sorted_fields
-from model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
-from model_check.histories.times import exact_number
+from ionian.model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
+from ionian.model_check.histories.times import exact_number
+from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
+from ionian.model_check.shared.inputs.file import InputFile, check_text
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.shared.inputs.log_lines import Enclosed, Fields, Records
+from ionian.model_check.shared.inputs.spelling import as_integer
+from ionian.model_check.shared.inputs.surroundings import fields_of_text, sorted_fields
 
 NEMESIS = "nemesis"
 

@@ -13,10 +13,10 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.behaviour.inputs.surroundings import ENCLOSING, WORD
-from model_check.behaviour.wording import abridged, listed
+from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
+from ionian.model_check.shared.inputs.surroundings import ENCLOSING, WORD
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import abridged, listed
 
 NO_KEY = "none"
 """As the name of the key's field: the history has one object."""

@@ -17,7 +17,7 @@ from copy import copy
 from enum import Enum
 from typing import ClassVar, Final, Literal, NamedTuple, Self, TypeAlias
 
-from model_check.histories.history import Operation, Value, shown
+from ionian.model_check.histories.history import Operation, Value, shown
 
 
 class _Refusal(Enum):

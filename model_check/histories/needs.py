@@ -24,8 +24,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from model_check.histories.history import Operation, Value
-from model_check.histories.models import Model, Source, Update
+from ionian.model_check.histories.history import Operation, Value
+from ionian.model_check.histories.models import Model, Source, Update
 
 _MOST_TEXT = 20_000_000
 """The total length of all values in characters. Above this limit, nothing is pruned."""

@@ -33,9 +33,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from model_check.histories.history import Operation, Value
-from model_check.histories.models import REFUSED, Model
-from model_check.histories.needs import Needs, update_of
+from ionian.model_check.histories.history import Operation, Value
+from ionian.model_check.histories.models import REFUSED, Model
+from ionian.model_check.histories.needs import Needs, update_of
 
 _DEAD_ENDS = 8
 _STEPS_BETWEEN_LOOKS_AT_THE_CLOCK = 256

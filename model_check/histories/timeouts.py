@@ -21,10 +21,10 @@ from functools import reduce
 from operator import and_
 from typing import NamedTuple, TypeAlias
 
-from model_check.histories.first_value import possible_models
-from model_check.histories.history import Operation
-from model_check.histories.models import Model
-from model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck, Timeout
+from ionian.model_check.histories.first_value import possible_models
+from ionian.model_check.histories.history import Operation
+from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck, Timeout
 
 _FIRST_STEPS, _FIRST_RESPONSES, _GROWTH = 1_000, 8, 3
 

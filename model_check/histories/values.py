@@ -6,10 +6,10 @@ import math
 import re
 from decimal import Decimal
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.histories.edn import Keyword, Other
-from model_check.histories.history import Value
-from model_check.histories.times import ExactTime, exact_number
+from ionian.model_check.histories.edn import Keyword, Other
+from ionian.model_check.histories.history import Value
+from ionian.model_check.histories.times import ExactTime, exact_number
+from ionian.model_check.shared.inputs.input_lines import BadLine
 
 _DECIMAL = re.compile(r"([-+]?[0-9]+(?:\.[0-9]*)?(?:[eE][-+]?[0-9]+)?)M?")
 _DIGITS_OF_A_FLOAT, _LONGEST_INTEGER = 17, 100

@@ -7,17 +7,17 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from model_check.infer.candidates.houdini import Houdini
-from model_check.infer.lemmas import Draft
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import obligations_of
-from model_check.prove.proof import search_small_scopes
-from model_check.prove.prover import Discharge, Limits, Prover
-from model_check.prove.result import Proof
-from model_check.prove.selection import Selection
-from model_check.prove.sort_order import order_of
-from model_check.prove.switched_off import provable_part
-from spec.language import SpecError
+from ionian.model_check.infer.candidates.houdini import Houdini
+from ionian.model_check.infer.lemmas import Draft
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.proof import search_small_scopes
+from ionian.model_check.prove.prover import Discharge, Limits, Prover
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.sort_order import order_of
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.spec.language import SpecError
 
 _OTHER_ORDERS = 5
 _SECONDS_FOR_A_PART = 2.0

@@ -7,31 +7,31 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.deadline import TimeIsUpError, deadline
-from model_check.behaviour.verdict import Judged
-from model_check.explore.cross_check import CrossCheck
-from model_check.infer.candidates.sifting import Sifting, sift
-from model_check.infer.confirming import confirm, proved_names
-from model_check.infer.language.phrases import predicates_of_text
-from model_check.infer.language.predicates import Kind, Predicate, predicates_of_types
-from model_check.infer.language.text import UnwritableError, Writer
-from model_check.infer.lemmas import Draft, draft_of
-from model_check.infer.refuting import refute
-from model_check.infer.scopes.induction import goals_of
-from model_check.infer.scopes.sizes import first_scopes, larger_scopes
-from model_check.infer.scopes.small_scope import SmallScope
-from model_check.infer.search.argument import Argument
-from model_check.infer.search.shapes import LEVELS
-from model_check.infer.search.simplifying import inductive_part, simplified
-from model_check.infer.search.strengthening import Strengthening
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import Encoding
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits
-from model_check.prove.result import Proof
-from model_check.prove.switched_off import provable_part
-from spec.language import Protocol
+from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.infer.candidates.sifting import Sifting, sift
+from ionian.model_check.infer.confirming import confirm, proved_names
+from ionian.model_check.infer.language.phrases import predicates_of_text
+from ionian.model_check.infer.language.predicates import Kind, Predicate, predicates_of_types
+from ionian.model_check.infer.language.text import UnwritableError, Writer
+from ionian.model_check.infer.lemmas import Draft, draft_of
+from ionian.model_check.infer.refuting import refute
+from ionian.model_check.infer.scopes.induction import goals_of
+from ionian.model_check.infer.scopes.sizes import first_scopes, larger_scopes
+from ionian.model_check.infer.scopes.small_scope import SmallScope
+from ionian.model_check.infer.search.argument import Argument
+from ionian.model_check.infer.search.shapes import LEVELS
+from ionian.model_check.infer.search.simplifying import inductive_part, simplified
+from ionian.model_check.infer.search.strengthening import Strengthening
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import Encoding
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.spec.language import Protocol
 
 MAX_SECONDS = 360.0
 _FOR_SEARCH = 5 / 6

@@ -11,13 +11,13 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from types import ModuleType
 
-from model_check.behaviour.specs import find_protocol
-from model_check.infer.language.clauses import Clause
-from model_check.infer.language.formulas import split
-from model_check.infer.language.reading import readable
-from model_check.infer.language.text import CONJUNCT, Writer
-from spec.language import Protocol, ir
-from spec.language.types import EnumType, RecordType, SortType, closure
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.language.formulas import split
+from ionian.model_check.infer.language.reading import readable
+from ionian.model_check.infer.language.text import CONJUNCT, Writer
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import EnumType, RecordType, SortType, closure
 
 _WIDTH = 79
 _MOST_CONCLUSIONS = 3
@@ -81,7 +81,7 @@ class Draft:
         classes = ModuleType(f"classes_of_found_lemmas_{next(_modules)}")
         vars(classes).update(named)
         sys.modules[classes.__name__] = classes
-        lines = [f"from spec.language import {', '.join(self.functions)}"]
+        lines = [f"from ionian.spec.language import {', '.join(self.functions)}"]
         lines += [f"from {classes.__name__} import {', '.join(named)}"]
         name = f"{self.spec.__name__}WithLemmas"
         lines += [f"class {name}({self.spec.__name__}):", self.body]

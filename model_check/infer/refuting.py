@@ -6,15 +6,21 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from model_check.behaviour.deadline import TimeIsUpError, check_deadline
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import violation
-from model_check.explore.cross_check import Claim, CrossCheck, Refutation, cross_check, small_scopes
-from model_check.explore.interpreter import RefinementMapping
-from model_check.infer.scopes.induction import goals_of
-from model_check.prove.definedness import DEFINED
-from spec.language import Protocol, ScopeError, State, Step
+from ionian.model_check.explore.cross_check import (
+    Claim,
+    CrossCheck,
+    Refutation,
+    cross_check,
+    small_scopes,
+)
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.infer.scopes.induction import goals_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.shared.process.deadline import TimeIsUpError, check_deadline
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.spec.language import Protocol, ScopeError, State, Step
 
 
 def refute(spec: type[Protocol], suspects: Sequence[Protocol], seed: int) -> CrossCheck | None:

@@ -15,17 +15,9 @@ from typing import Any
 
 import networkx as nx
 
-from model_check.behaviour.caveats import Caveat, naming, not_covered
-from model_check.behaviour.edge import unjudged_runs
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.gate import Grounds, caveats_of, objection
-from model_check.behaviour.spec_caveats import class_caveats, removed_rules
-from model_check.behaviour.switches import switches_off
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EngineError, Judged, as_json
-from model_check.progress.playing import Played, play
-from model_check.progress.reading import selected
-from model_check.progress.runs import (
+from ionian.model_check.progress.playing import Played, play
+from ionian.model_check.progress.reading import selected
+from ionian.model_check.progress.runs import (
     Duty,
     Instance,
     Lasso,
@@ -36,10 +28,18 @@ from model_check.progress.runs import (
     with_all_variables,
     with_least_history,
 )
-from model_check.progress.soundness import refuse_foreign_parts
-from model_check.progress.theorems import Theorem
-from spec.language import Protocol, State, Step
-from spec.language.errors import HistoryOverflow
+from ionian.model_check.progress.soundness import refuse_foreign_parts
+from ionian.model_check.progress.theorems import Theorem
+from ionian.model_check.shared.running.edge import unjudged_runs
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.switches import switches_off
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
+from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
+from ionian.model_check.shared.verdicts.verdict import EngineError, Judged, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
+from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language.errors import HistoryOverflow
 
 MOST_STATES = 10_000
 _SAMPLED_RUNS = 200

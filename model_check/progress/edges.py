@@ -10,12 +10,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from model_check.behaviour.edge import exceeding
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.progress.runs import Instance, with_all_variables
-from spec.language import NotEnabled, State, Step, ir
-from spec.language.choices import initial_choices
-from spec.language.types import MapType, Type, closure
+from ionian.model_check.progress.runs import Instance, with_all_variables
+from ionian.model_check.shared.running.edge import exceeding
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.spec.language import NotEnabled, State, Step, ir
+from ionian.spec.language.choices import initial_choices
+from ionian.spec.language.types import MapType, Type, closure
 
 
 def growing_sorts(protocol: ir.ProtocolIR) -> set[Type]:

@@ -21,15 +21,15 @@ from dataclasses import dataclass
 
 import z3
 
-from model_check.progress.claims import variables_in
-from model_check.prove.environment import Frame, Ground, Later, Naming
-from model_check.prove.formulas import Case, Formulas
-from model_check.prove.obligations import Encoding
-from model_check.prove.opaque import is_opaque
-from model_check.prove.sorts import TRUE, fold_and, signed
-from model_check.prove.values import Presence, Scalar, Signature, Value
-from spec.language import ir
-from spec.language.types import Type
+from ionian.model_check.progress.claims import variables_in
+from ionian.model_check.prove.environment import Frame, Ground, Later, Naming
+from ionian.model_check.prove.formulas import Case, Formulas
+from ionian.model_check.prove.obligations import Encoding
+from ionian.model_check.prove.opaque import is_opaque
+from ionian.model_check.prove.sorts import TRUE, fold_and, signed
+from ionian.model_check.prove.values import Presence, Scalar, Signature, Value
+from ionian.spec.language import ir
+from ionian.spec.language.types import Type
 
 
 @dataclass

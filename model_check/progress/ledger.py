@@ -11,8 +11,8 @@ from typing import TypeAlias
 
 import msgspec
 
-from model_check.prove.prover import Support
-from spec.language import IonianError, Protocol
+from ionian.model_check.prove.prover import Support
+from ionian.spec.language import IonianError, Protocol
 
 Hints: TypeAlias = dict[str, tuple[Support, ...]]
 

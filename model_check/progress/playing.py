@@ -13,10 +13,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.behaviour.trace import Origin, Trace
-from model_check.progress.edges import starts_with_more_room
-from model_check.progress.runs import (
+from ionian.model_check.progress.edges import starts_with_more_room
+from ionian.model_check.progress.runs import (
     Duty,
     Instance,
     Lasso,
@@ -25,9 +23,11 @@ from model_check.progress.runs import (
     with_all_variables,
     with_least_history,
 )
-from model_check.progress.theorems import Theorem
-from spec.language import Protocol, State, Step, ir
-from spec.language.errors import HistoryOverflow
+from ionian.model_check.progress.theorems import Theorem
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language.errors import HistoryOverflow
 
 RUNS = 40
 """The most runs of a theorem before PROVED. A theorem with a rare start gets fewer."""

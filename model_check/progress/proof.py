@@ -11,35 +11,40 @@ from typing import Any
 
 import z3
 
-from model_check.behaviour import workers
-from model_check.behaviour.caveats import Caveat, naming, not_covered
-from model_check.behaviour.gate import Grounds, caveats_of, objection
-from model_check.behaviour.quorum_notes import quorum_axioms
-from model_check.behaviour.redefined import redefinitions
-from model_check.behaviour.spec_caveats import class_caveats, removed_rules
-from model_check.behaviour.verdict import Judged, as_json
-from model_check.behaviour.wording import listed
-from model_check.explore.cross_check import small_scopes
-from model_check.progress.edges import growing_sorts
-from model_check.progress.playing import Played, play
-from model_check.progress.reading import selected, theorems_of
-from model_check.progress.rule import claims_of
-from model_check.progress.runs import Lasso, settings_of
-from model_check.progress.solving import ClaimProver, Outcome
-from model_check.progress.soundness import finite_sorts, refuse_unsound, restated
-from model_check.progress.theorems import Theorem
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.ledger import read_ledger, solver_version
-from model_check.prove.obligations import obligations_of
-from model_check.prove.processes import IN_THIS_PROCESS, Task
-from model_check.prove.proof import prove
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits
-from model_check.prove.result import Proof, replaced_members
-from model_check.prove.selection import Selection
-from model_check.prove.switched_off import left_off, provable_part, whole_of, with_idle_history
-from spec.language import Protocol, ir
+from ionian.model_check.explore.cross_check import small_scopes
+from ionian.model_check.progress.edges import growing_sorts
+from ionian.model_check.progress.playing import Played, play
+from ionian.model_check.progress.reading import selected, theorems_of
+from ionian.model_check.progress.rule import claims_of
+from ionian.model_check.progress.runs import Lasso, settings_of
+from ionian.model_check.progress.solving import ClaimProver, Outcome
+from ionian.model_check.progress.soundness import finite_sorts, refuse_unsound, restated
+from ionian.model_check.progress.theorems import Theorem
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.ledger import read_ledger, solver_version
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.processes import IN_THIS_PROCESS, Task
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.prove.result import Proof, replaced_members
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.switched_off import (
+    left_off,
+    provable_part,
+    whole_of,
+    with_idle_history,
+)
+from ionian.model_check.shared.process import workers
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
+from ionian.model_check.shared.verdicts.quorum_notes import quorum_axioms
+from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
+from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
+from ionian.model_check.shared.words.wording import listed
+from ionian.spec.language import Protocol, ir
 
 _SCOPES = 3
 """CPython plays in the default scope, and with two and three elements in each sort."""

@@ -8,18 +8,18 @@ from dataclasses import dataclass
 
 import z3
 
-from model_check.progress.claims import Claim, call, is_offered, variables_in
-from model_check.progress.encoding import ClaimEncoding
-from model_check.progress.theorems import Steps, of_step
-from model_check.prove import steps as symbolic
-from model_check.prove.definedness import Definedness
-from model_check.prove.environment import Frame, Ground
-from model_check.prove.obligations import IMPLICATION, Query
-from model_check.prove.sort_ends import body_of, in_scope
-from model_check.prove.sorts import Universe, exists, fold_and, fold_or, forall, subterms
-from model_check.prove.values import Value
-from spec.language import ir
-from spec.language.types import SortType
+from ionian.model_check.progress.claims import Claim, call, is_offered, variables_in
+from ionian.model_check.progress.encoding import ClaimEncoding
+from ionian.model_check.progress.theorems import Steps, of_step
+from ionian.model_check.prove import steps as symbolic
+from ionian.model_check.prove.definedness import Definedness
+from ionian.model_check.prove.environment import Frame, Ground
+from ionian.model_check.prove.obligations import IMPLICATION, Query
+from ionian.model_check.prove.sort_ends import body_of, in_scope
+from ionian.model_check.prove.sorts import Universe, exists, fold_and, fold_or, forall, subterms
+from ionian.model_check.prove.values import Value
+from ionian.spec.language import ir
+from ionian.spec.language.types import SortType
 
 _FIRST_NAME = 1_000_000
 """Paths and lemmas number their constants from 0. Those of claims must differ."""

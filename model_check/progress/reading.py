@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from model_check.behaviour.fairness import read_entries
-from model_check.progress.theorems import (
+from ionian.model_check.progress.theorems import (
     Applied,
     Assumption,
     Help,
@@ -16,12 +15,13 @@ from model_check.progress.theorems import (
     Theorem,
     of_step,
 )
-from spec.language import Protocol, SpecError, ir
-from spec.language.errors import nearest_or
-from spec.language.live.reading import reading_of
-from spec.language.progress_marks import Rises, StageMark, StepsMark, TheoremMark
-from spec.language.protocol import refresh
-from spec.language.types import BOOL
+from ionian.model_check.shared.running.fairness import read_entries
+from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.progress_marks import Rises, StageMark, StepsMark, TheoremMark
+from ionian.spec.language.protocol import refresh
+from ionian.spec.language.types import BOOL
 
 _PROVABLE = ("leads_to", "eventually", "infinitely_often")
 _A_THEOREM = "name a method with @leads_to, @eventually, @infinitely_often or @progress"

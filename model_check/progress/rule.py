@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.progress.claims import (
+from ionian.model_check.progress.claims import (
     Claim,
     Disabled,
     all_of,
@@ -38,9 +38,9 @@ from model_check.progress.claims import (
     value_of,
     variables_in,
 )
-from model_check.progress.theorems import Applied, Help, RankPart, Stage, Theorem, of_step
-from spec.language import ir
-from spec.language.types import BOOL, SetType
+from ionian.model_check.progress.theorems import Applied, Help, RankPart, Stage, Theorem, of_step
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SetType
 
 Claims = Iterator[Claim]
 

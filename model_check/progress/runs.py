@@ -9,16 +9,16 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from model_check.behaviour.evaluation import attempts, guarded
-from model_check.behaviour.history import unread_history, with_history, without_history
-from model_check.behaviour.trace import Trace
-from model_check.progress.theorems import Steps, Theorem, of_step
-from spec.language import Protocol, Scope, State, Step
-from spec.language.choices import values_in
-from spec.language.context import activate
-from spec.language.errors import LeavesScope
-from spec.language.protocol import with_variables_of
-from spec.language.values import show
+from ionian.model_check.progress.theorems import Steps, Theorem, of_step
+from ionian.model_check.shared.running.evaluation import attempts, guarded
+from ionian.model_check.shared.running.history import unread_history, with_history, without_history
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, Scope, State, Step
+from ionian.spec.language.choices import values_in
+from ionian.spec.language.context import activate
+from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language.protocol import with_variables_of
+from ionian.spec.language.values import show
 
 
 @dataclass(frozen=True)

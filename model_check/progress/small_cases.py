@@ -10,17 +10,17 @@ import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from model_check.bounded.circuit import Literal, Solver
-from model_check.bounded.counterexample import InductionSteps
-from model_check.bounded.steps import Executor
-from model_check.bounded.values import Value
-from model_check.progress.claims import Claim, call, variables_in
-from model_check.progress.runs import settings_of, with_all_variables
-from model_check.progress.theorems import Steps, of_step
-from model_check.prove.finite_models import SLOTS, SmallStep, sizes_of_clusters
-from spec.language import Protocol, Scope, ir
-from spec.language.switches import at_switches
-from spec.language.values import show
+from ionian.model_check.bounded.circuit import Literal, Solver
+from ionian.model_check.bounded.counterexample import InductionSteps
+from ionian.model_check.bounded.steps import Executor
+from ionian.model_check.bounded.values import Value
+from ionian.model_check.progress.claims import Claim, call, variables_in
+from ionian.model_check.progress.runs import settings_of, with_all_variables
+from ionian.model_check.progress.theorems import Steps, of_step
+from ionian.model_check.prove.finite_models import SLOTS, SmallStep, sizes_of_clusters
+from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language.switches import at_switches
+from ionian.spec.language.values import show
 
 Names = Mapping[str, Value]
 

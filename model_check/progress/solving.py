@@ -8,17 +8,17 @@ from dataclasses import dataclass, replace
 
 import z3
 
-from model_check.progress.claims import Claim
-from model_check.progress.encoding import ClaimEncoding
-from model_check.progress.ledger import read_hints
-from model_check.progress.queries import Queries
-from model_check.progress.rule import claims_of
-from model_check.progress.small_cases import SmallCase, small_case
-from model_check.progress.soundness import refuse_unsound
-from model_check.progress.theorems import Theorem
-from model_check.prove.obligations import IMPLICATION, Obligation, Query
-from model_check.prove.prover import Limits, Prover, Support
-from spec.language import Protocol
+from ionian.model_check.progress.claims import Claim
+from ionian.model_check.progress.encoding import ClaimEncoding
+from ionian.model_check.progress.ledger import read_hints
+from ionian.model_check.progress.queries import Queries
+from ionian.model_check.progress.rule import claims_of
+from ionian.model_check.progress.small_cases import SmallCase, small_case
+from ionian.model_check.progress.soundness import refuse_unsound
+from ionian.model_check.progress.theorems import Theorem
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation, Query
+from ionian.model_check.prove.prover import Limits, Prover, Support
+from ionian.spec.language import Protocol
 
 _ANY_STATE = Obligation(IMPLICATION, "")
 """To the prover of safety, a claim is like this obligation: it may assume every lemma."""

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.progress.edges import growing_sorts
-from model_check.progress.reading import statements_of
-from model_check.progress.theorems import Help, RankPart, Stage, Theorem
-from model_check.prove.extremes import ordered_in, sorts_with_an_end
-from model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
-from model_check.prove.opaque import is_opaque
-from spec.language import Protocol, ir
-from spec.language.types import BOOL, EnumType, SetType, SortType
+from ionian.model_check.progress.edges import growing_sorts
+from ionian.model_check.progress.reading import statements_of
+from ionian.model_check.progress.theorems import Help, RankPart, Stage, Theorem
+from ionian.model_check.prove.extremes import ordered_in, sorts_with_an_end
+from ionian.model_check.prove.needs_scope import refuse_unknown, refuse_what_needs_a_scope
+from ionian.model_check.prove.opaque import is_opaque
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import BOOL, EnumType, SetType, SortType
 
 
 def refuse_foreign_parts(protocol: ir.ProtocolIR, theorem: Theorem) -> None:

@@ -9,9 +9,9 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.counting import monotonicity, refutation
-from model_check.prove.definedness import DEFINED
-from spec.language import Protocol
+from ionian.model_check.prove.counting import monotonicity, refutation
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.spec.language import Protocol
 
 Refutation: TypeAlias = Callable[[], z3.BoolRef]
 """Makes the claim that a fact is false."""

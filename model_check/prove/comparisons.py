@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import z3
 
-from model_check.prove.environment import Ground, Naming
-from model_check.prove.sorts import (
+from ionian.model_check.prove.environment import Ground, Naming
+from ionian.model_check.prove.sorts import (
     FALSE,
     TRUE,
     Universe,
@@ -18,7 +18,7 @@ from model_check.prove.sorts import (
     same,
     signed,
 )
-from model_check.prove.values import (
+from ionian.model_check.prove.values import (
     Entries,
     Members,
     Optional,
@@ -31,7 +31,7 @@ from model_check.prove.values import (
     related,
     shapes,
 )
-from spec.language.types import BoolType, EnumType, Type
+from ionian.spec.language.types import BoolType, EnumType, Type
 
 
 class Comparisons:

@@ -16,14 +16,22 @@ from typing import TYPE_CHECKING
 
 import z3
 
-from model_check.prove.environment import Frame, Ground, Naming
-from model_check.prove.sorts import Universe, exists, fold_and, fold_not, fold_or, forall, signed
-from model_check.prove.values import Members, Scalar, Value
-from spec.language import ir
-from spec.language.types import SetType
+from ionian.model_check.prove.environment import Frame, Ground, Naming
+from ionian.model_check.prove.sorts import (
+    Universe,
+    exists,
+    fold_and,
+    fold_not,
+    fold_or,
+    forall,
+    signed,
+)
+from ionian.model_check.prove.values import Members, Scalar, Value
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
 
 if TYPE_CHECKING:
-    from model_check.prove.formulas import Formulas
+    from ionian.model_check.prove.formulas import Formulas
 
 
 @dataclass(frozen=True)

@@ -14,11 +14,11 @@ from typing import Any, NoReturn, TypeAlias
 
 import z3
 
-from model_check.prove.opaque import is_opaque, is_plain_set, translated
-from spec.language import ir
-from spec.language.configurations import is_configuration
-from spec.language.switches import is_switch
-from spec.language.types import BOOL, INT, RecordType, SetType, Type
+from ionian.model_check.prove.opaque import is_opaque, is_plain_set, translated
+from ionian.spec.language import ir
+from ionian.spec.language.configurations import is_configuration
+from ionian.spec.language.switches import is_switch
+from ionian.spec.language.types import BOOL, INT, RecordType, SetType, Type
 
 Regions: TypeAlias = frozenset[int]
 """A set, as the numbers of its regions. Bit k of a number says whether it lies in the k-th set."""

@@ -18,16 +18,16 @@ from collections.abc import Callable, Sequence
 
 import z3
 
-from model_check.prove.environment import Frame, Ground, Later, Naming, State
-from model_check.prove.extremes import has_values
-from model_check.prove.formulas import Formulas
-from model_check.prove.sort_ends import as_in_a_scope, equal_lengths, in_scope
-from model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
-from model_check.prove.steps import Path, Steps
-from model_check.prove.values import Entries, Optional, Scalar
-from spec.language import ir
-from spec.language.edge.flow import reads
-from spec.language.types import SeqType, SortType, WindowType, closure
+from ionian.model_check.prove.environment import Frame, Ground, Later, Naming, State
+from ionian.model_check.prove.extremes import has_values
+from ionian.model_check.prove.formulas import Formulas
+from ionian.model_check.prove.sort_ends import as_in_a_scope, equal_lengths, in_scope
+from ionian.model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
+from ionian.model_check.prove.steps import Path, Steps
+from ionian.model_check.prove.values import Entries, Optional, Scalar
+from ionian.spec.language import ir
+from ionian.spec.language.edge.flow import reads
+from ionian.spec.language.types import SeqType, SortType, WindowType, closure
 
 DEFINED = "defined"
 """The name for definedness in the place of a lemma."""

@@ -11,11 +11,20 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.opaque import is_opaque
-from model_check.prove.sorts import FALSE, Universe, fold_if, fold_not, fold_or, forall, le, lt
-from model_check.prove.values import Related, Scalar, Value
-from spec.language import ir
-from spec.language.types import BOOL, SeqType, SetType, WindowType
+from ionian.model_check.prove.opaque import is_opaque
+from ionian.model_check.prove.sorts import (
+    FALSE,
+    Universe,
+    fold_if,
+    fold_not,
+    fold_or,
+    forall,
+    le,
+    lt,
+)
+from ionian.model_check.prove.values import Related, Scalar, Value
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SeqType, SetType, WindowType
 
 State: TypeAlias = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
 """For each variable, its value as a function of its keys."""

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 
 import z3
 
-from model_check.prove.sorts import Universe, fold_not, fold_or, le, lt
-from spec.language import ir
-from spec.language.types import BOOL, SortType, Type, closure
+from ionian.model_check.prove.sorts import Universe, fold_not, fold_or, le, lt
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SortType, Type, closure
 
 FOUND = "extreme!"
 """The name of the result in `is_extreme`. No name of a spec has a `!`."""

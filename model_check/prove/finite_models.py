@@ -14,21 +14,25 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour import itf
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.quorum_notes import unmet
-from model_check.behaviour.verdict import EngineError
-from model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
-from model_check.bounded.counterexample import Counterexample, InductionSteps, explain_failure
-from model_check.bounded.refinement import Abstraction
-from model_check.explore.interpreter import RefinementMapping
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.third_node import with_third_node
-from model_check.prove.wrong_steps import Clusters, Confirmed, Question, truth
-from spec.language import Protocol, Scope, State, ir
-from spec.language.protocol import kind_names
-from spec.language.types import SortType
+from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
+from ionian.model_check.bounded.counterexample import (
+    Counterexample,
+    InductionSteps,
+    explain_failure,
+)
+from ionian.model_check.bounded.refinement import Abstraction
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
+from ionian.model_check.prove.third_node import with_third_node
+from ionian.model_check.prove.wrong_steps import Clusters, Confirmed, Question, truth
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol, Scope, State, ir
+from ionian.spec.language.protocol import kind_names
+from ionian.spec.language.types import SortType
 
 _SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
 """For each cluster, the number of elements: of each sort with quorums, of other unordered sorts,

@@ -9,16 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from model_check.behaviour.edge import growing_history
-from model_check.behaviour.history import ir_without_history, unread_history
-from model_check.behaviour.quorum_notes import unmet
-from model_check.prove.counting import monotonicity
-from model_check.prove.definedness import DEFINED, Definedness
-from model_check.prove.environment import Frame
-from model_check.prove.needs_scope import refuse_what_needs_a_scope
-from model_check.prove.obligations import IMPLICATION, Encoding, Obligation, Query, untouched
-from model_check.prove.prover import Limits, Prover
-from spec.language import Protocol, SpecError, ir
+from ionian.model_check.prove.counting import monotonicity
+from ionian.model_check.prove.definedness import DEFINED, Definedness
+from ionian.model_check.prove.environment import Frame
+from ionian.model_check.prove.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.obligations import IMPLICATION, Encoding, Obligation, Query, untouched
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.shared.running.edge import growing_history
+from ionian.model_check.shared.running.history import ir_without_history, unread_history
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.spec.language import Protocol, SpecError, ir
 
 _SECONDS = 0.5
 """The time for one query, in the solver's own steps. A hard proof is not worth the wait."""

@@ -12,10 +12,10 @@ from typing import NoReturn, TypeVar
 
 import z3
 
-from model_check.prove.comparisons import Comparisons
-from model_check.prove.configurations import passes
-from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming
-from model_check.prove.extremes import (
+from ionian.model_check.prove.comparisons import Comparisons
+from ionian.model_check.prove.configurations import passes
+from ionian.model_check.prove.environment import Frame, Ground, Later, Lookup, Naming
+from ionian.model_check.prove.extremes import (
     FOUND,
     RingStep,
     follows_in_ring,
@@ -24,7 +24,7 @@ from model_check.prove.extremes import (
     ring_step,
     wraps_in_ring,
 )
-from model_check.prove.sorts import (
+from ionian.model_check.prove.sorts import (
     FALSE,
     Universe,
     exists,
@@ -39,7 +39,7 @@ from model_check.prove.sorts import (
     same,
     signed,
 )
-from model_check.prove.values import (
+from ionian.model_check.prove.values import (
     Entries,
     Members,
     Optional,
@@ -54,9 +54,9 @@ from model_check.prove.values import (
     rebuild,
     shapes,
 )
-from spec.language import SpecError, ir
-from spec.language.edge.conditions import last_of
-from spec.language.types import (
+from ionian.spec.language import SpecError, ir
+from ionian.spec.language.edge.conditions import last_of
+from ionian.spec.language.types import (
     BOOL,
     EnumType,
     OptionType,

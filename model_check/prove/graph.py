@@ -9,12 +9,12 @@ from typing import TypeAlias
 
 import networkx as nx
 
-from model_check.behaviour.files import write_file
-from model_check.behaviour.wording import summary_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import Obligation
-from model_check.prove.picture import draw
-from spec.language import IonianError, Protocol
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.picture import draw
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.spec.language import IonianError, Protocol
 
 Graph: TypeAlias = "nx.DiGraph[str]"
 Supports: TypeAlias = Mapping[Obligation, Sequence[Sequence[str]]]

@@ -7,12 +7,12 @@ does history that no claim reads: the proof leaves it out, as a search does.
 
 from __future__ import annotations
 
-from model_check.behaviour.edge import exceeding, growing_history
-from model_check.behaviour.history import ir_without_history, unread_history
-from model_check.behaviour.redefined import specs_of
-from model_check.prove.extremes import sorts_with_an_end
-from spec.language import Protocol, ir
-from spec.language.parser import with_sorts
+from ionian.model_check.prove.extremes import sorts_with_an_end
+from ionian.model_check.shared.running.edge import exceeding, growing_history
+from ionian.model_check.shared.running.history import ir_without_history, unread_history
+from ionian.model_check.shared.verdicts.redefined import specs_of
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.parser import with_sorts
 
 
 def counters_of_their_own(protocol: ir.ProtocolIR) -> list[str]:

@@ -1,13 +1,13 @@
-"""The former place of the first stage of `model_check.infer`."""
+"""The former place of the first stage of `ionian.model_check.infer`."""
 
 from importlib import import_module
 
 _PLACES = {
     "suggest": "ionian.former.suggestion",
     "Suggestion": "ionian.former.suggestion",
-    "Houdini": "model_check.infer.candidates.houdini",
-    "explore": "model_check.infer.candidates.sifting",
-    "with_templates": "model_check.infer.candidates.sifting",
+    "Houdini": "ionian.model_check.infer.candidates.houdini",
+    "explore": "ionian.model_check.infer.candidates.sifting",
+    "with_templates": "ionian.model_check.infer.candidates.sifting",
 }
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.behaviour.caveats import Caveat, naming
-from spec.language import Protocol, ir
-from spec.language.errors import is_shipped
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import is_shipped
 
 
 @dataclass(frozen=True)

@@ -14,12 +14,12 @@ from typing import Any
 
 import z3
 
-from model_check.prove.obligations import Obligation, obligations_of
-from model_check.prove.prover import Discharge
-from spec.former_names import present_name
-from spec.language import IonianError, Protocol, ir
-from spec.language.edge.flow import continued
-from spec.language.errors import is_shipped
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.obligations import Obligation, obligations_of
+from ionian.model_check.prove.prover import Discharge
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.edge.flow import continued
+from ionian.spec.language.errors import is_shipped
 
 
 def solver_version() -> str:
@@ -110,7 +110,7 @@ def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
             f"{path} is not a ledger ({type(error).__name__}: {error}); "
-            "delete it, or write it again with `python -m proofs.ledger`"
+            "delete it, or write it again with `python -m ionian.generate.ledger`"
         ) from None
 
 

@@ -12,13 +12,13 @@ from itertools import islice
 
 import z3
 
-from model_check.prove.definedness import DEFINED
-from model_check.prove.needs import Needs
-from model_check.prove.obligations import Obligation, Query, obligations_of, untouched
-from model_check.prove.prover import Prover, Support
-from model_check.prove.wrong_step_search import StepSearch, ladder
-from model_check.prove.wrong_steps import Confirmed, Question, confirm
-from spec.language import ScopeError, State, ir
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.obligations import Obligation, Query, obligations_of, untouched
+from ionian.model_check.prove.prover import Prover, Support
+from ionian.model_check.prove.wrong_step_search import StepSearch, ladder
+from ionian.model_check.prove.wrong_steps import Confirmed, Question, confirm
+from ionian.spec.language import ScopeError, State, ir
 
 _SECONDS = 1.0
 """A smaller support must discharge its query within this time, in the solver's steps."""

@@ -12,11 +12,11 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from model_check.prove.definedness import DEFINED
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import IMPLICATION, Obligation
-from model_check.prove.prover import Discharge
-from model_check.prove.wrong_steps import (
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation
+from ionian.model_check.prove.prover import Discharge
+from ionian.model_check.prove.wrong_steps import (
     Clusters,
     Confirmed,
     Question,
@@ -24,7 +24,7 @@ from model_check.prove.wrong_steps import (
     inherited_steps,
     own_steps,
 )
-from spec.language import Protocol, ir
+from ionian.spec.language import Protocol, ir
 
 
 @dataclass(frozen=True)

@@ -5,12 +5,12 @@ First-order formulas over unbounded sorts know the order of numbers, but no sums
 
 from __future__ import annotations
 
-from model_check.behaviour.known_kinds import refuse_unknown_kinds
-from model_check.prove.extremes import is_of_a_sort, ring_step
-from model_check.prove.opaque import is_opaque, translated
-from spec.language import ir
-from spec.language.switches import is_switch
-from spec.language.types import EnumType, MapType, SortType, closure
+from ionian.model_check.prove.extremes import is_of_a_sort, ring_step
+from ionian.model_check.prove.opaque import is_opaque, translated
+from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
+from ionian.spec.language import ir
+from ionian.spec.language.switches import is_switch
+from ionian.spec.language.types import EnumType, MapType, SortType, closure
 
 _COUNTING: dict[type[ir.Expr], str] = {
     ir.Constant: "a constant of the scope",

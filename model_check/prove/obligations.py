@@ -16,21 +16,21 @@ from dataclasses import dataclass, field
 
 import z3
 
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.configurations import as_hypothesis
-from model_check.prove.definedness import DEFINED, Definedness, WatchedSteps
-from model_check.prove.environment import Frame, Ground, State
-from model_check.prove.formulas import Formulas
-from model_check.prove.needs_scope import refuse_unknown
-from model_check.prove.refinement import Abstraction
-from model_check.prove.relevance import Relevance
-from model_check.prove.sort_ends import body_of, in_scope
-from model_check.prove.sort_order import order_of
-from model_check.prove.sorts import FALSE, Universe, assert_all
-from model_check.prove.steps import Path, Steps
-from model_check.prove.values import Signature, Value
-from spec.language import Protocol, ir
-from spec.language.edge.steps import history_checks
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.configurations import as_hypothesis
+from ionian.model_check.prove.definedness import DEFINED, Definedness, WatchedSteps
+from ionian.model_check.prove.environment import Frame, Ground, State
+from ionian.model_check.prove.formulas import Formulas
+from ionian.model_check.prove.needs_scope import refuse_unknown
+from ionian.model_check.prove.refinement import Abstraction
+from ionian.model_check.prove.relevance import Relevance
+from ionian.model_check.prove.sort_ends import body_of, in_scope
+from ionian.model_check.prove.sort_order import order_of
+from ionian.model_check.prove.sorts import FALSE, Universe, assert_all
+from ionian.model_check.prove.steps import Path, Steps
+from ionian.model_check.prove.values import Signature, Value
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.steps import history_checks
 
 INITIATION = "init"
 """The name for the initial states in the place of an action."""

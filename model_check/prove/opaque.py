@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from spec.language import ir
-from spec.language.configurations import is_configuration
-from spec.language.types import BOOL, SetType, SortType, Type
+from ionian.spec.language import ir
+from ionian.spec.language.configurations import is_configuration
+from ionian.spec.language.types import BOOL, SetType, SortType, Type
 
 
 def is_plain_set(type_: Type) -> bool:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, TypeAlias
 import networkx as nx
 
 if TYPE_CHECKING:
-    from model_check.prove.graph import Graph
+    from ionian.model_check.prove.graph import Graph
 
 _WIDTH, _TOP, _LABEL, _ROW, _BOX, _BEND, _GAP = 1000, 36, 18, 48, 24, 2, 12
 _CHARACTER, _PADDING = 6.7, 14

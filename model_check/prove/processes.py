@@ -10,10 +10,10 @@ from functools import partial
 
 import z3
 
-from model_check.behaviour import workers
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Discharge, Limits, Prover
-from spec.language import Protocol
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Discharge, Limits, Prover
+from ionian.model_check.shared.process import workers
+from ionian.spec.language import Protocol
 
 IN_THIS_PROCESS = -1
 """In the place of a number of jobs: start no process. Then the task need not be picklable."""

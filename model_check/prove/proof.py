@@ -17,24 +17,30 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from model_check.explore.cross_check import EFFORT, Claim, CrossCheck, cross_check, small_scopes
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
-from model_check.prove.processes import Task, discharge_all
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Discharge, Limits
-from model_check.prove.result import Proof
-from model_check.prove.selection import Selection
-from model_check.prove.switched_off import (
+from ionian.model_check.explore.cross_check import (
+    EFFORT,
+    Claim,
+    CrossCheck,
+    cross_check,
+    small_scopes,
+)
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
+from ionian.model_check.prove.processes import Task, discharge_all
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Discharge, Limits
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.switched_off import (
     provable_part,
     refuse_left_off,
     whole_of,
     with_idle_history,
 )
-from spec.language import Protocol, SpecError
-from spec.language.errors import HistoryOverflow
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import HistoryOverflow
 
 
 def search_small_scopes(

@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.history import refuse_added_bounds
-from model_check.prove.needs_scope import refuse_what_needs_a_scope
-from model_check.prove.obligations import IMPLICATION
-from model_check.prove.sort_order import order_of
-from model_check.prove.switched_off import (
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.history import refuse_added_bounds
+from ionian.model_check.prove.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.obligations import IMPLICATION
+from ionian.model_check.prove.sort_order import order_of
+from ionian.model_check.prove.switched_off import (
     whole_of,
 )
-from spec.former_names import present_name
-from spec.language import Protocol, ir
-from spec.language.errors import nearest_or
-from spec.language.protocol import refresh
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.protocol import refresh
 
 
 def _refuse_other_quorums(spec: ir.ProtocolIR) -> None:

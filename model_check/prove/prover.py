@@ -14,10 +14,10 @@ from dataclasses import dataclass
 
 import z3
 
-from model_check.behaviour.deadline import check_deadline, seconds_for_query
-from model_check.bounded.circuit import z3_limit
-from model_check.prove.finite_models import SmallClusters, SmallStep
-from model_check.prove.obligations import (
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.bounded.circuit import z3_limit
+from ionian.model_check.prove.finite_models import SmallClusters, SmallStep
+from ionian.model_check.prove.obligations import (
     IMPLICATION,
     INITIATION,
     UNTOUCHED,
@@ -25,10 +25,10 @@ from model_check.prove.obligations import (
     Obligation,
     Query,
 )
-from model_check.prove.relevance import symbols
-from model_check.prove.sorts import assert_all
-from spec.former_names import present_name
-from spec.language import Protocol
+from ionian.model_check.prove.relevance import symbols
+from ionian.model_check.prove.sorts import assert_all
+from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
+from ionian.spec.language import Protocol
 
 STEPS_PER_SECOND, CLOCK_FACTOR = 4_000_000, 10
 """The number of Z3's own steps (`rlimit`) in a second on the idle benchmark machine. Time limits

@@ -19,17 +19,17 @@ from dataclasses import replace
 
 import z3
 
-from model_check.prove.definedness import WatchedSteps
-from model_check.prove.environment import Frame, Ground, Later, Naming, State
-from model_check.prove.formulas import Formulas
-from model_check.prove.needs_scope import refuse_unknown
-from model_check.prove.sort_ends import body_of
-from model_check.prove.sorts import FALSE, exists, fold_and, fold_not, fold_or, forall
-from model_check.prove.steps import Path
-from model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
-from model_check.prove.values import replace as replace_term
-from spec.language import ir
-from spec.language.types import MapType, SeqType
+from ionian.model_check.prove.definedness import WatchedSteps
+from ionian.model_check.prove.environment import Frame, Ground, Later, Naming, State
+from ionian.model_check.prove.formulas import Formulas
+from ionian.model_check.prove.needs_scope import refuse_unknown
+from ionian.model_check.prove.sort_ends import body_of
+from ionian.model_check.prove.sorts import FALSE, exists, fold_and, fold_not, fold_or, forall
+from ionian.model_check.prove.steps import Path
+from ionian.model_check.prove.values import Entries, Record, Related, Scalar, Value, mentions
+from ionian.model_check.prove.values import replace as replace_term
+from ionian.spec.language import ir
+from ionian.spec.language.types import MapType, SeqType
 
 MOST_CASES = 8
 """A step's query is split into at most this many cases."""

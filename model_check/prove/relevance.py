@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import z3
 
-from model_check.prove.sorts import subterms
+from ionian.model_check.prove.sorts import subterms
 
 
 def symbols(formulas: Sequence[z3.ExprRef]) -> frozenset[str]:

@@ -6,28 +6,28 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.gate import Grounds, caveats_of, objection
-from model_check.behaviour.quorum_notes import quorum_axioms
-from model_check.behaviour.redefined import redefinitions
-from model_check.behaviour.spec_caveats import class_caveats, removed_rules, unasked
-from model_check.behaviour.trace import scope_option
-from model_check.behaviour.verdict import Judged, as_json
-from model_check.bounded.bmc import beyond_solvers, temporal_names
-from model_check.explore.cross_check import CrossCheck
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.definedness import DEFINED
-from model_check.prove.inheritance import Inheritance
-from model_check.prove.ledger import entry_of, solver_version
-from model_check.prove.obligations import IMPLICATION, INITIATION, obligations_of
-from model_check.prove.prover import Discharge, Limits
-from model_check.prove.selection import Selection
-from model_check.prove.switched_off import (
+from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
+from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.inheritance import Inheritance
+from ionian.model_check.prove.ledger import entry_of, solver_version
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, obligations_of
+from ionian.model_check.prove.prover import Discharge, Limits
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.switched_off import (
     left_off,
     whole_of,
 )
-from spec.language import Protocol, ir
-from spec.language.types import SeqType
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
+from ionian.model_check.shared.verdicts.quorum_notes import quorum_axioms
+from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules, unasked
+from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import SeqType
 
 
 @dataclass(frozen=True)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
-from spec.language import Protocol, SpecError
-from spec.language.errors import nearest_or
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import nearest_or
 
 
 @dataclass(frozen=True)

@@ -17,12 +17,12 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Any
 
-from spec.language import ir
-from spec.language.edge.capping import Sums, all_parts_fit
-from spec.language.edge.conditions import all_of, last_of
-from spec.language.edge.inlining import Inliner, with_parts
-from spec.language.edge.steps import explicit
-from spec.language.types import BOOL, SeqType, WindowType, sorts_of
+from ionian.spec.language import ir
+from ionian.spec.language.edge.capping import Sums, all_parts_fit
+from ionian.spec.language.edge.conditions import all_of, last_of
+from ionian.spec.language.edge.inlining import Inliner, with_parts
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import BOOL, SeqType, WindowType, sorts_of
 
 
 def body_of(protocol: ir.ProtocolIR, action: ir.Action) -> tuple[ir.Statement, ...]:

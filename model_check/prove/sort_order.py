@@ -6,8 +6,8 @@ A proof is valid in every order.
 
 from __future__ import annotations
 
-from spec.language import Protocol, ir
-from spec.language.types import SeqType, SortType, WindowType, closure
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import SeqType, SortType, WindowType, closure
 
 
 def order_of(protocol: type[Protocol]) -> tuple[type, ...]:

@@ -15,10 +15,10 @@ from typing import cast
 
 import z3
 
-from spec.language import SpecError, ir
-from spec.language.edge.capping import Sums
-from spec.language.edge.room import roomy_sorts
-from spec.language.types import (
+from ionian.spec.language import SpecError, ir
+from ionian.spec.language.edge.capping import Sums
+from ionian.spec.language.edge.room import roomy_sorts
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     RecordType,

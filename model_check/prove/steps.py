@@ -15,11 +15,11 @@ from dataclasses import dataclass, replace
 
 import z3
 
-from model_check.prove.configurations import new_group
-from model_check.prove.environment import Frame, Ground, Later, Lookup, Naming, State
-from model_check.prove.formulas import Formulas
-from model_check.prove.sort_ends import body_of, in_scope
-from model_check.prove.sorts import (
+from ionian.model_check.prove.configurations import new_group
+from ionian.model_check.prove.environment import Frame, Ground, Later, Lookup, Naming, State
+from ionian.model_check.prove.formulas import Formulas
+from ionian.model_check.prove.sort_ends import body_of, in_scope
+from ionian.model_check.prove.sorts import (
     FALSE,
     TRUE,
     fold_and,
@@ -30,7 +30,7 @@ from model_check.prove.sorts import (
     le,
     same,
 )
-from model_check.prove.values import (
+from ionian.model_check.prove.values import (
     Members,
     Optional,
     Record,
@@ -41,11 +41,11 @@ from model_check.prove.values import (
     choose,
     mentions,
 )
-from model_check.prove.values import replace as replace_term
-from spec.language import ir
-from spec.language.checks import accesses
-from spec.language.edge.steps import history_checks
-from spec.language.types import BOOL, MapType, OptionType, SetType, SortType
+from ionian.model_check.prove.values import replace as replace_term
+from ionian.spec.language import ir
+from ionian.spec.language.checks import accesses
+from ionian.spec.language.edge.steps import history_checks
+from ionian.spec.language.types import BOOL, MapType, OptionType, SetType, SortType
 
 Demand = Callable[[ir.Within], ir.Expr | None]
 """What a statement `Within` is taken to demand, if anything."""

@@ -6,16 +6,16 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import combinations
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.edge import history_as_bound
-from model_check.behaviour.history import class_without_history, with_history
-from model_check.behaviour.switches import left_out_properties
-from model_check.behaviour.trace import Trace
-from model_check.prove.counting import monotonicity
-from model_check.prove.history import counters_of_their_own, idle_history
-from spec.language import Protocol, SpecError, ir
-from spec.language.protocol import refresh
-from spec.language.switches import without_switches
+from ionian.model_check.prove.counting import monotonicity
+from ionian.model_check.prove.history import counters_of_their_own, idle_history
+from ionian.model_check.shared.running.edge import history_as_bound
+from ionian.model_check.shared.running.history import class_without_history, with_history
+from ionian.model_check.shared.running.switches import left_out_properties
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language.protocol import refresh
+from ionian.spec.language.switches import without_switches
 
 _FIX = "the proof has no counting_facts"
 

@@ -13,10 +13,10 @@ from dataclasses import replace
 from itertools import product
 from typing import cast
 
-from model_check.behaviour import itf
-from model_check.prove.wrong_steps import Clusters, Confirmed, Question
-from spec.language import Protocol, ScopeError, ir
-from spec.language.values import elements, show
+from ionian.model_check.prove.wrong_steps import Clusters, Confirmed, Question
+from ionian.model_check.shared.running import itf
+from ionian.spec.language import Protocol, ScopeError, ir
+from ionian.spec.language.values import elements, show
 
 
 def voters_in(protocol: type[Protocol], question: Question) -> list[str]:

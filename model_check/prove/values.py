@@ -13,7 +13,7 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.prove.sorts import (
+from ionian.model_check.prove.sorts import (
     FALSE,
     TRUE,
     Universe,
@@ -27,8 +27,8 @@ from model_check.prove.sorts import (
     same,
     subterms,
 )
-from spec.language import SpecError
-from spec.language.types import (
+from ionian.spec.language import SpecError
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     OptionType,

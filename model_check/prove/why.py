@@ -11,18 +11,18 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from model_check.behaviour import itf
-from model_check.prove.minimal import Minimizer
-from model_check.prove.needs import Link, Needs
-from model_check.prove.obligations import Obligation, obligations_of, untouched
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Discharge, Limits, Prover
-from model_check.prove.switched_off import provable_part
-from model_check.prove.third_node import with_third_node
-from model_check.prove.wrong_steps import Confirmed
-from spec.former_names import present_name
-from spec.language import Protocol, SpecError, ir
-from spec.language.errors import nearest_or
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.minimal import Minimizer
+from ionian.model_check.prove.needs import Link, Needs
+from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Discharge, Limits, Prover
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.prove.third_node import with_third_node
+from ionian.model_check.prove.wrong_steps import Confirmed
+from ionian.model_check.shared.running import itf
+from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language.errors import nearest_or
 
 
 @dataclass(frozen=True)

@@ -8,19 +8,19 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterator, Sequence
 
-from model_check.behaviour.verdict import EngineError
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import FALSE, TRUE, Answer, Literal, Solver
-from model_check.bounded.counterexample import MASK_LIMIT
-from model_check.bounded.refinement import Abstraction
-from model_check.bounded.steps import Encoder, Move
-from model_check.bounded.values import Mask, Slots, Table, Value
-from model_check.explore.interpreter import RefinementMapping
-from model_check.prove.definedness import DEFINED
-from model_check.prove.finite_models import SLOTS
-from model_check.prove.obligations import IMPLICATION, Obligation
-from model_check.prove.wrong_steps import Confirmed, Question, confirm
-from spec.language import Protocol, ir
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal, Solver
+from ionian.model_check.bounded.counterexample import MASK_LIMIT
+from ionian.model_check.bounded.refinement import Abstraction
+from ionian.model_check.bounded.steps import Encoder, Move
+from ionian.model_check.bounded.values import Mask, Slots, Table, Value
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.finite_models import SLOTS
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation
+from ionian.model_check.prove.wrong_steps import Confirmed, Question, confirm
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol, ir
 
 _SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (1, 2, 2))
 """For each cluster, the size of each sort with quorums, of other unordered sorts, and of ordered

@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from model_check.behaviour import itf
-from model_check.behaviour.evaluation import guarded, outcome
-from model_check.explore.interpreter import RefinementMapping
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import IMPLICATION, Obligation
-from spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import IMPLICATION, Obligation
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir
 
 
 @dataclass(frozen=True)
@@ -174,7 +174,7 @@ def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
             f"{path} is not a file of steps ({type(error).__name__}: {error}); "
-            "delete it, and write it again with `python -m proofs.ledger`"
+            "delete it, and write it again with `python -m ionian.generate.ledger`"
         ) from None
 
 

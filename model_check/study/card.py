@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.lanes import Lanes, legend
-from model_check.behaviour.wording import summary_of
-from model_check.study.dominoes import Dominoes, Ledger, dominoes
-from model_check.study.record import Property, Story
-from model_check.study.stories import run_of
-from spec.language import Protocol, ir
-from spec.language.values import show
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.explaining.lanes import Lanes, legend
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.model_check.study.dominoes import Dominoes, Ledger, dominoes
+from ionian.model_check.study.record import Property, Story
+from ionian.model_check.study.stories import run_of
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.values import show
 
 
 @dataclass(frozen=True)

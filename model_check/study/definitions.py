@@ -10,12 +10,12 @@ import textwrap
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour.explain import shown_place
-from spec.language import Protocol, ir
-from spec.language.live.clashes import calls_super
-from spec.language.live.functions import Definition
-from spec.language.live.reading import reading_of
-from spec.language.types import EnumType, RecordType, SortType
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.clashes import calls_super
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.types import EnumType, RecordType, SortType
 
 NamedType = SortType | EnumType | RecordType
 

@@ -11,12 +11,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.trace import Origin, Trace
-from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.prover import Discharge
-from model_check.prove.wrong_steps import truth
-from model_check.study.stories import after
-from spec.language import Protocol, State, Step, ir
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
+from ionian.model_check.prove.prover import Discharge
+from ionian.model_check.prove.wrong_steps import truth
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.study.stories import after
+from ionian.spec.language import Protocol, State, Step, ir
 
 Ledger = Mapping[Obligation, Discharge]
 

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from model_check.behaviour.wording import listed
-from model_check.study.card import PropertyCard, StoryRun
-from spec.language import ir
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.study.card import PropertyCard, StoryRun
+from ionian.spec.language import ir
 
 
 @dataclass(frozen=True)

@@ -9,15 +9,15 @@ from difflib import get_close_matches
 from shlex import quote
 from typing import Literal
 
-from model_check.behaviour.wording import summary_of
-from model_check.study.definitions import parts_of, types_of
-from model_check.study.record import Property
-from spec.former_names import present_name
-from spec.language import Protocol, SpecError
-from spec.language.errors import did_you_mean
-from spec.language.live.reading import reading_of
-from spec.language.values import rule_id
-from spec.rules import rules_of
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.model_check.study.definitions import parts_of, types_of
+from ionian.model_check.study.record import Property
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.values import rule_id
+from ionian.spec.rules import rules_of
 
 Kind = Literal["property", "lemma", "rule", "run", "action", "variable", "definition", "type"]
 _FILLERS = frozenset({"the", "property", "rule", "lemma", "invariant", "rpc", "section"})

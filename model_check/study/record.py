@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from spec.language import Scope
+from ionian.spec.language import Scope
 
 
 @dataclass(frozen=True)

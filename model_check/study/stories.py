@@ -6,10 +6,10 @@ import pkgutil
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from model_check.behaviour.evaluation import outcome
-from model_check.behaviour.trace import Origin, Trace
-from model_check.study.record import Story
-from spec.language import Protocol, SpecError, State, Step
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.study.record import Story
+from ionian.spec.language import Protocol, SpecError, State, Step
 
 
 def take(protocol: Protocol, texts: Iterable[str]) -> Trace:

@@ -16,6 +16,6 @@ Also in this folder:
 - `names.py`, `comments.py`, `layout.py`: names, comments and line breaks.
 """
 
-from model_check.tla.export import abstract_module, export
+from ionian.model_check.tla.export import abstract_module, export
 
 __all__ = ["abstract_module", "export"]

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.history import unread_history, without_history
-from model_check.tla.comments import block, prose
-from model_check.tla.module import Module
-from spec.language import Protocol, ir
-from spec.language.protocol import refresh
-from spec.language.types import SortType
-from spec.quorums import symmetric
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.history import unread_history, without_history
+from ionian.model_check.tla.comments import block, prose
+from ionian.model_check.tla.module import Module
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.protocol import refresh
+from ionian.spec.language.types import SortType
+from ionian.spec.quorums import symmetric
 
 _LINE = 100
 

@@ -5,20 +5,20 @@ These are constants, sorts, records, variables, operators, Init, actions and pro
 
 from __future__ import annotations
 
-from model_check.behaviour.edge import sorts_passed
-from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.fairness import Entry, Fairness, Part
-from model_check.behaviour.known_kinds import refuse_unknown_kinds
-from model_check.tla import layout as tla
-from model_check.tla.comments import block, prose
-from model_check.tla.expressions import Translator
-from model_check.tla.layout import Bullet, Piece, atom
-from model_check.tla.library import LIBRARY
-from model_check.tla.names import FAIRNESS, KEYWORDS, RESERVED, fresh
-from model_check.tla.steps import Stepper, formula, leaving, written
-from model_check.tla.types import greatest, members_of, mentioned, record_set, type_set
-from spec.language import Protocol, SpecError, ir
-from spec.language.types import (
+from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
+from ionian.model_check.shared.running.edge import sorts_passed
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.model_check.shared.running.fairness import Entry, Fairness, Part
+from ionian.model_check.tla import layout as tla
+from ionian.model_check.tla.comments import block, prose
+from ionian.model_check.tla.expressions import Translator
+from ionian.model_check.tla.layout import Bullet, Piece, atom
+from ionian.model_check.tla.library import LIBRARY
+from ionian.model_check.tla.names import FAIRNESS, KEYWORDS, RESERVED, fresh
+from ionian.model_check.tla.steps import Stepper, formula, leaving, written
+from ionian.model_check.tla.types import greatest, members_of, mentioned, record_set, type_set
+from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language.types import (
     EnumType,
     OptionType,
     RecordType,
@@ -28,7 +28,7 @@ from spec.language.types import (
     Type,
     closure,
 )
-from spec.quorums import majorities
+from ionian.spec.quorums import majorities
 
 _INDENT = "    "
 _ENDED = "Ended"

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from model_check.tla.library import LIBRARY
+from ionian.model_check.tla.library import LIBRARY
 
 _KEYWORDS = """ACTION ASSUME ASSUMPTION AXIOM BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE
 DEFS DOMAIN ELSE ENABLED

@@ -13,17 +13,17 @@ from dataclasses import dataclass, field, replace
 from functools import reduce
 from typing import TYPE_CHECKING
 
-from model_check.tla import layout as tla
-from model_check.tla.comments import above
-from model_check.tla.expressions import Translator, function
-from model_check.tla.layout import Bullet, Piece, atom
-from spec.language import ir
-from spec.language.checks import accesses
-from spec.language.edge.capping import Sums
-from spec.language.edge.steps import explicit
+from ionian.model_check.tla import layout as tla
+from ionian.model_check.tla.comments import above
+from ionian.model_check.tla.expressions import Translator, function
+from ionian.model_check.tla.layout import Bullet, Piece, atom
+from ionian.spec.language import ir
+from ionian.spec.language.checks import accesses
+from ionian.spec.language.edge.capping import Sums
+from ionian.spec.language.edge.steps import explicit
 
 if TYPE_CHECKING:
-    from model_check.tla.module import Module
+    from ionian.model_check.tla.module import Module
 
 
 @dataclass(frozen=True)

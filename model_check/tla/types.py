@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.tla.layout import SETS, Piece, atom, enclosed, hang, infix
-from spec.language import ir
-from spec.language.types import (
+from ionian.model_check.tla.layout import SETS, Piece, atom, enclosed, hang, infix
+from ionian.spec.language import ir
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     KeyType,

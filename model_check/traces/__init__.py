@@ -2,7 +2,7 @@
 
 There are two formats: Ionian's own (`ionian`), for any implementation, and the one that etcd's Raft
 library writes (`etcd`). Both work in the same way. A line of a trace is one or several steps of a
-spec. The check takes these steps with `Run` (`model_check/behaviour`) and compares every field that
+spec. The check takes these steps with `Run` (`model_check/shared`) and compares every field that
 the line shows with the spec's state. A line is invalid if a guard of the spec forbids its steps, or
 if a field differs. No guard is relaxed.
 

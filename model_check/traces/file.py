@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypeVar
 
-from model_check.behaviour.input_lines import BadLine, quoted, strict_json
-from model_check.behaviour.inputs import file
-from model_check.behaviour.inputs.log_lines import NO_OBJECT
+from ionian.model_check.shared.inputs import file
+from ionian.model_check.shared.inputs.input_lines import BadLine, quoted, strict_json
+from ionian.model_check.shared.inputs.log_lines import NO_OBJECT
 
 GREATEST = (1 << 63) - 1
 TraceFile, readable = file.InputFile, file.readable

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from spec.rules import deployed_raft, etcd_raft
+from ionian.spec.rules import deployed_raft, etcd_raft
 
 _RECORDS = (*deployed_raft.RULES, *etcd_raft.RULES)
 

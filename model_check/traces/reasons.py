@@ -6,11 +6,11 @@ import re
 from collections.abc import Callable, Collection, Sequence
 from typing import Any, NamedTuple
 
-from model_check.behaviour.refusal import Refusal
-from model_check.behaviour.wording import listed
-from model_check.traces import raft_rules
-from model_check.traces.raft_rules import NAMED
-from model_check.traces.verdict import TraceMismatch
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.traces import raft_rules
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.model_check.traces.verdict import TraceMismatch
 
 _SWITCH = re.compile(r'(?: or not)? ?in_force\("([^"]*)"\)')
 _LONGEST = 60

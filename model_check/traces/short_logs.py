@@ -15,10 +15,10 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.traces.etcd.lines import LONGEST_LOG, Event
-from model_check.traces.ionian.lines import MESSAGES, Line
-from model_check.traces.verdict import InvalidLine, TraceMismatch
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.traces.etcd.lines import LONGEST_LOG, Event
+from ionian.model_check.traces.ionian.lines import MESSAGES, Line
+from ionian.model_check.traces.verdict import InvalidLine, TraceMismatch
 
 LONGEST_KEPT = 200
 """A longer stretch is shortened. The founding entries of etcd are fewer."""

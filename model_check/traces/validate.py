@@ -14,24 +14,24 @@ from functools import partial
 from itertools import islice, takewhile
 from pathlib import Path
 
-from model_check.behaviour.gate import Grounds, objection
-from model_check.behaviour.input_lines import BadLine, InputError, at_its_place
-from model_check.behaviour.inputs.detection import Format, detect
-from model_check.behaviour.inputs.file import InputFile, readable
-from model_check.behaviour.inputs.log_lines import Fields, Records
-from model_check.behaviour.progress import verdict_is_known
-from model_check.traces import short_logs
-from model_check.traces.etcd import logged as etcd_logged
-from model_check.traces.etcd.lines import Event, decode, read_etcd_events
-from model_check.traces.etcd.usual_lines import UsualLines
-from model_check.traces.ionian.given_disks import begins_empty, given_disks
-from model_check.traces.ionian.lines import NO_HEADER, Line
-from model_check.traces.ionian.logged import RECORDS, LoggedTrace
-from model_check.traces.monitor.etcd_lines import monitor_events
-from model_check.traces.monitor.ionian_lines import LineMonitor
-from model_check.traces.monitor.rules import PROPERTIES, MonitorReport
-from model_check.traces.short_logs import STRETCH, Shortening
-from model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
+from ionian.model_check.shared.inputs.detection import Format, detect
+from ionian.model_check.shared.inputs.file import InputFile, readable
+from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.process.progress import verdict_is_known
+from ionian.model_check.shared.verdicts.gate import Grounds, objection
+from ionian.model_check.traces import short_logs
+from ionian.model_check.traces.etcd import logged as etcd_logged
+from ionian.model_check.traces.etcd.lines import Event, decode, read_etcd_events
+from ionian.model_check.traces.etcd.usual_lines import UsualLines
+from ionian.model_check.traces.ionian.given_disks import begins_empty, given_disks
+from ionian.model_check.traces.ionian.lines import NO_HEADER, Line
+from ionian.model_check.traces.ionian.logged import RECORDS, LoggedTrace
+from ionian.model_check.traces.monitor.etcd_lines import monitor_events
+from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
+from ionian.model_check.traces.monitor.rules import PROPERTIES, MonitorReport
+from ionian.model_check.traces.short_logs import STRETCH, Shortening
+from ionian.model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
 
 _NO_TRACE = (
     f"{NO_HEADER}\n"
@@ -44,7 +44,7 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     real = read_etcd_events(file, UsualLines().event)
     if not real:
         raise BadLine(1, _NO_TRACE)
-    from model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
+    from ionian.model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
 
     def decided(found: Findings) -> None:
         verdict, _, at = found
@@ -92,7 +92,7 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
 def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     trace = LoggedTrace(file)
     header, monitor = trace.header, LineMonitor(trace.header)
-    from model_check.traces.ionian.checker import TraceChecker  # noqa: PLC0415  # as above
+    from ionian.model_check.traces.ionian.checker import TraceChecker  # noqa: PLC0415  # as above
 
     # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is
     # read.

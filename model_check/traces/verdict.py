@@ -7,12 +7,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.inputs.file import Skipped, caveats_of_reading
-from model_check.behaviour.shown import Shown
-from model_check.behaviour.trace import Trace
-from model_check.behaviour.verdict import Judged
-from model_check.traces.monitor.rules import MonitorReport
+from ionian.model_check.shared.inputs.file import Skipped, caveats_of_reading
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.shown import Shown
+from ionian.model_check.traces.monitor.rules import MonitorReport
 
 Verdict: TypeAlias = Literal["valid", "invalid", "undecided"]
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from proofs.paxos import PaxosProof
-from spec.consensus import Value
-from spec.language import Quorum, Scope, lemma, progress, quorums, stage, steps_of
-from spec.paxos import Accept, Paxos, Prepare
-from spec.voting import Acceptor, Ballot
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Quorum, Scope, lemma, progress, quorums, stage, steps_of
+from ionian.spec.paxos import Accept, Paxos, Prepare
 
 
 class PaxosProgress(Paxos):

@@ -7,10 +7,10 @@ Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `
 
 from __future__ import annotations
 
-from spec.consensus import Value
-from spec.language import Option, Quorum, lemma, quorums
-from spec.paxos import Accepted, Paxos, Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Option, Quorum, lemma, quorums
+from ionian.spec.paxos import Accepted, Paxos, Proposal
 
 
 class PaxosProof(Paxos):

@@ -8,9 +8,9 @@ still that of `spec/raft.py`.
 
 from __future__ import annotations
 
-from spec.language import History, Map, Quorum, Seq, Set, action, record
-from spec.raft import AppendEntries, Node, Raft, RequestVote
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import History, Map, Quorum, Seq, Set, action, record
+from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote
 
 
 @record

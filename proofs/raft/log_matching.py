@@ -2,15 +2,15 @@
 
 The lemmas are about votes, logs, messages and acknowledgements.
 
-This is the first half of the proof of Raft. The second half is `proofs/raft.py`.
+This is the first half of the proof of Raft. The second half is `proofs/raft/proof.py`.
 """
 
 from __future__ import annotations
 
-from proofs.raft_history import RaftHistory, Vote
-from spec.language import is_quorum, lemma
-from spec.raft import Leadership, Node, Role
-from spec.replicated_log import Term
+from ionian.proofs.raft.history import RaftHistory, Vote
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.language import is_quorum, lemma
+from ionian.spec.raft import Leadership, Node, Role
 
 
 class RaftLogs(RaftHistory):

@@ -9,10 +9,10 @@ Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Exte
 
 from __future__ import annotations
 
-from proofs.raft_logs import RaftLogs
-from spec.language import is_quorum, lemma, quorums
-from spec.raft import Node, Role
-from spec.replicated_log import Index, Term, Value
+from ionian.proofs.raft.log_matching import RaftLogs
+from ionian.spec.abstract.replicated_log import Index, Term, Value
+from ionian.spec.language import is_quorum, lemma, quorums
+from ionian.spec.raft import Node, Role
 
 
 class RaftProof(RaftLogs):

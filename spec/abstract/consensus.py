@@ -6,7 +6,7 @@ the set of chosen values. Everything below it is correct because it refines this
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Protocol,
     Scope,
     Set,

@@ -1,13 +1,13 @@
 """A log of independent agreements: what Multi-Paxos is for, without acceptors, ballots or messages.
 
 Lamport, "Paxos Made Simple" (2001), section 3: the i-th command of the state machine is what the
-i-th instance of consensus chooses. `spec/multi_paxos.py` refines it.
+i-th instance of consensus chooses. `spec/paxos_family/multi_paxos.py` refines it.
 """
 
 from __future__ import annotations
 
-from spec.consensus import Value
-from spec.language import (
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.language import (
     Map,
     Protocol,
     Scope,

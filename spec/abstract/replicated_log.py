@@ -8,7 +8,7 @@ taken. `spec/raft.py` refines it.
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Ordered,
     Position,
     Protocol,

@@ -7,8 +7,8 @@ directly; `spec/paxos.py` replaces that by messages.
 
 from __future__ import annotations
 
-from spec.consensus import Consensus, Value
-from spec.language import (
+from ionian.spec.abstract.consensus import Consensus, Value
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,

@@ -55,13 +55,13 @@ Also in this folder:
 - `source.py`, `errors.py`: places and errors.
 """
 
-from spec.language.choices import enabled
-from spec.language.configurations import configuration
-from spec.language.context import Scope
-from spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
-from spec.language.ladder import Rung
-from spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
-from spec.language.protocol import (
+from ionian.spec.language.choices import enabled
+from ionian.spec.language.configurations import configuration
+from ionian.spec.language.context import Scope
+from ionian.spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
+from ionian.spec.language.ladder import Rung
+from ionian.spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
+from ionian.spec.language.protocol import (
     Protocol,
     State,
     Step,
@@ -79,7 +79,7 @@ from spec.language.protocol import (
     refines,
     witness,
 )
-from spec.language.values import (
+from ionian.spec.language.values import (
     Channels,
     Constant,
     Duplicating,

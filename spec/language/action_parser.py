@@ -5,16 +5,16 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING
 
-from spec.language import ir
-from spec.language.captions import read_caption
-from spec.language.environment import Environment
-from spec.language.live.functions import Definition, name_after_super
-from spec.language.narrowing import after
-from spec.language.operators import map_form
-from spec.language.signatures import annotation_of, check_signature, parameter_type
-from spec.language.source import Source, docstring, without_docstring
-from spec.language.statements import BodyParser
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.captions import read_caption
+from ionian.spec.language.environment import Environment
+from ionian.spec.language.live.functions import Definition, name_after_super
+from ionian.spec.language.narrowing import after
+from ionian.spec.language.operators import map_form
+from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
+from ionian.spec.language.source import Source, docstring, without_docstring
+from ionian.spec.language.statements import BodyParser
+from ionian.spec.language.types import (
     MapType,
     RecordType,
     SeqType,
@@ -25,7 +25,7 @@ from spec.language.types import (
 )
 
 if TYPE_CHECKING:
-    from spec.language.parser import Definitions
+    from ionian.spec.language.parser import Definitions
 
 _EXTENSION = (
     "set only history variables and variables of this class, "

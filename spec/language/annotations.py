@@ -9,10 +9,10 @@ import enum
 import functools
 from typing import Any, NoReturn
 
-from spec.language import values
-from spec.language.errors import nearest_or
-from spec.language.source import Source, class_text
-from spec.language.types import (
+from ionian.spec.language import values
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.source import Source, class_text
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,
@@ -26,8 +26,8 @@ from spec.language.types import (
     Type,
     WindowType,
 )
-from spec.language.values import Ordered, Position, Sort
-from spec.language.values.functions import members_of_kind
+from ionian.spec.language.values import Ordered, Position, Sort
+from ionian.spec.language.values.functions import members_of_kind
 
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
 _INSTEAD = {

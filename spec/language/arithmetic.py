@@ -11,12 +11,12 @@ from __future__ import annotations
 import ast
 from typing import NoReturn
 
-from spec.language import ir
-from spec.language.annotations import type_of_class
-from spec.language.binders import Binders
-from spec.language.operators import REFERENCE
-from spec.language.source import count
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import type_of_class
+from ionian.spec.language.binders import Binders
+from ionian.spec.language.operators import REFERENCE
+from ionian.spec.language.source import count
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,

@@ -5,11 +5,11 @@ from __future__ import annotations
 import ast
 from dataclasses import replace
 
-from spec.language import ir, values
-from spec.language.annotations import read_type, type_of_class
-from spec.language.comparisons import Comparisons
-from spec.language.narrowing import shown
-from spec.language.types import (
+from ionian.spec.language import ir, values
+from ionian.spec.language.annotations import read_type, type_of_class
+from ionian.spec.language.comparisons import Comparisons
+from ionian.spec.language.narrowing import shown
+from ionian.spec.language.types import (
     INT,
     RecordType,
     SeqType,

@@ -13,9 +13,9 @@ from collections.abc import Mapping
 from types import CodeType
 from typing import Any
 
-from spec.language.errors import did_you_mean
-from spec.language.source import Source
-from spec.language.values import show
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.source import Source
+from ionian.spec.language.values import show
 
 _INSTEAD = 'write the text of an f-string: @action("{n} times out")'
 

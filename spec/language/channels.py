@@ -10,10 +10,10 @@ import ast
 import linecache
 from collections.abc import Iterator
 
-from spec.language import ir, values
-from spec.language.live.functions import Definition, read_function
-from spec.language.live.marks import Mark, generated, is_generated
-from spec.language.source import class_text, module_tree
+from ionian.spec.language import ir, values
+from ionian.spec.language.live.functions import Definition, read_function
+from ionian.spec.language.live.marks import Mark, generated, is_generated
+from ionian.spec.language.source import class_text, module_tree
 
 _ACTIONS = {
     "loss": '''

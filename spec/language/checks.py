@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from spec.language import ir
-from spec.language.errors import SpecError
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
 
 _ACTIONS = "only properties and other history variables may read a variable marked History[...]"
 

@@ -8,13 +8,19 @@ import math
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from spec.language import ir
-from spec.language.context import Context, activate, active
-from spec.language.edge.running import run
-from spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled, ScopeError, short_path
-from spec.language.live.reading import reading_of, until_read_again
-from spec.language.set_order import AscendingSet, ascending
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.context import Context, activate, active
+from ionian.spec.language.edge.running import run
+from ionian.spec.language.errors import (
+    HistoryOverflow,
+    LeavesScope,
+    NotEnabled,
+    ScopeError,
+    short_path,
+)
+from ionian.spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language.set_order import AscendingSet, ascending
+from ionian.spec.language.types import (
     MapType,
     OptionType,
     RecordType,
@@ -24,7 +30,7 @@ from spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from spec.language.values import Changeable, Map, quorums, sort_key, subsets
+from ionian.spec.language.values import Changeable, Map, quorums, sort_key, subsets
 
 MOST_INITIAL_CHOICES = 2_000_000
 """CPython holds all initial states at once, and each takes about a kilobyte."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import ast
 
-from spec.language import ir
-from spec.language.annotations import read_type
-from spec.language.errors import SpecError
-from spec.language.names import Names
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import read_type
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.names import Names
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,

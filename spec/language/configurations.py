@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import TypeVar, dataclass_transform
 from weakref import WeakSet
 
-from spec.language.types import RecordType, Type
-from spec.language.values import record
+from ionian.spec.language.types import RecordType, Type
+from ionian.spec.language.values import record
 
 T = TypeVar("T")
 

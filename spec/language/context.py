@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from spec.language.errors import ScopeError
+from ionian.spec.language.errors import ScopeError
 
 QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
 """Given the number of members, the minimal quorums as sets of member numbers."""

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
-from spec.language.live.marks import Mark
+from ionian.spec.language.live.marks import Mark
 
 if TYPE_CHECKING:
-    from spec.language.protocol import Protocol
+    from ionian.spec.language.protocol import Protocol
 
 F = TypeVar("F", bound=Callable[..., Any])
 

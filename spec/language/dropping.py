@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
-from spec.language import ir
-from spec.language.errors import nearest_or
-from spec.language.live.functions import Definition
-from spec.language.live.reading import reading_of
-from spec.language.optional_parts import not_taken_over, parts_of
-from spec.language.source import ClassText, class_text
-from spec.language.switches import without_switches
+from ionian.spec.language import ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.optional_parts import not_taken_over, parts_of
+from ionian.spec.language.source import ClassText, class_text
+from ionian.spec.language.switches import without_switches
 
 
 def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:

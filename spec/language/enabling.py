@@ -15,9 +15,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NoReturn
 
-from spec.language import ir
-from spec.language.edge.lookups import may_lack_entry
-from spec.language.types import BOOL
+from ionian.spec.language import ir
+from ionian.spec.language.edge.lookups import may_lack_entry
+from ionian.spec.language.types import BOOL
 
 _TRUE = ir.Const(type=BOOL, value=True)
 Register = Callable[[ir.Helper], ir.Helper]

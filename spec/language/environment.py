@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from spec.language import ir
-from spec.language.errors import SpecError
-from spec.language.live.functions import Definition
-from spec.language.narrowing import Known
-from spec.language.types import Type
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.narrowing import Known
+from ionian.spec.language.types import Type
 
 
 class Environment:

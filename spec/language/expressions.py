@@ -6,15 +6,15 @@ import ast
 import inspect
 from typing import NoReturn
 
-from spec.language import ir, values
-from spec.language.annotations import type_of_class
-from spec.language.choices import enabled
-from spec.language.errors import nearest_or
-from spec.language.fixed_constants import NAMED_ELEMENTS
-from spec.language.maps import Maps
-from spec.language.operators import in_sum
-from spec.language.source import count
-from spec.language.types import (
+from ionian.spec.language import ir, values
+from ionian.spec.language.annotations import type_of_class
+from ionian.spec.language.choices import enabled
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.fixed_constants import NAMED_ELEMENTS
+from ionian.spec.language.maps import Maps
+from ionian.spec.language.operators import in_sum
+from ionian.spec.language.source import count
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,
@@ -78,7 +78,7 @@ class ExpressionParser(Maps):
         if isinstance(function, type):
             return self._construct(node, function)
         if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
-            "spec.language"
+            "ionian.spec.language"
         ):
             return self._helper(node, self.definitions.function(function), primed=False)
         fixes = {

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from spec.language import ir
-from spec.language.fixed_constants import (
+from ionian.spec.language import ir
+from ionian.spec.language.fixed_constants import (
     EMPTY,
     NAMED_ELEMENTS,
     Constants,
@@ -21,9 +21,9 @@ from spec.language.fixed_constants import (
     merged_type,
     order,
 )
-from spec.language.live.snapshots import is_fixed
-from spec.language.tables import Row, has_row, value_of_row
-from spec.language.types import (
+from ionian.spec.language.live.snapshots import is_fixed
+from ionian.spec.language.tables import Row, has_row, value_of_row
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,
@@ -34,10 +34,10 @@ from spec.language.types import (
     Type,
     is_ordered,
 )
-from spec.language.values import Map, Ordered, sort_key
+from ionian.spec.language.values import Map, Ordered, sort_key
 
 if TYPE_CHECKING:
-    from spec.language.operators import Operators
+    from ionian.spec.language.operators import Operators
 
 _COLLECTIONS = (set, frozenset, tuple, list, dict)
 

@@ -11,11 +11,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from spec.language import ir
-from spec.language.annotations import type_of_class
-from spec.language.live.snapshots import contents, is_record
-from spec.language.tables import Row, missing_key, value_of_row
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import type_of_class
+from ionian.spec.language.live.snapshots import contents, is_record
+from ionian.spec.language.tables import Row, missing_key, value_of_row
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,
@@ -28,10 +28,10 @@ from spec.language.types import (
     SortType,
     Type,
 )
-from spec.language.values import Map, Ordered, Sort, sort_key
+from ionian.spec.language.values import Map, Ordered, Sort, sort_key
 
 if TYPE_CHECKING:
-    from spec.language.operators import Operators
+    from ionian.spec.language.operators import Operators
 
 EMPTY = SetType(NoneType())
 NAMED_ELEMENTS = "to name them, declare `class {0}(Ordered)` or an enumeration"

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import ast
 
-from spec.language.live.functions import Definition
-from spec.language.live.members import Members
-from spec.language.source import Source
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.live.members import Members
+from ionian.spec.language.source import Source
 
 _WITH_OWN_SCOPE = (ast.GeneratorExp, ast.SetComp, ast.DictComp)
 

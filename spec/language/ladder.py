@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import KW_ONLY, dataclass
 
-from spec.language.context import Scope
+from ionian.spec.language.context import Scope
 
 
 @dataclass(frozen=True)

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import ast
 
-from spec.language import ir
-from spec.language.choices import enabled
-from spec.language.expressions import ExpressionParser
-from spec.language.narrowing import after
-from spec.language.types import NoneType, SetType, Type
+from ionian.spec.language import ir
+from ionian.spec.language.choices import enabled
+from ionian.spec.language.expressions import ExpressionParser
+from ionian.spec.language.narrowing import after
+from ionian.spec.language.types import NoneType, SetType, Type
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import ast
 
-from spec.language import ir
-from spec.language.arithmetic import Arithmetic
-from spec.language.fixed_constants import numbers
-from spec.language.operators import map_form
-from spec.language.types import KeyType, MapType, SortType, Type
+from ionian.spec.language import ir
+from ionian.spec.language.arithmetic import Arithmetic
+from ionian.spec.language.fixed_constants import numbers
+from ionian.spec.language.operators import map_form
+from ionian.spec.language.types import KeyType, MapType, SortType, Type
 
 
 class Maps(Arithmetic):

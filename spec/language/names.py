@@ -6,13 +6,13 @@ import ast
 import enum
 from typing import NoReturn
 
-from spec.language import ir
-from spec.language.annotations import type_of_class
-from spec.language.errors import nearest_or
-from spec.language.fixed_constants import number
-from spec.language.operators import Operators
-from spec.language.source import count
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import type_of_class
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.fixed_constants import number
+from ionian.spec.language.operators import Operators
+from ionian.spec.language.source import count
+from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from spec.language import ir
+from ionian.spec.language import ir
 
 Known = frozenset[ir.Expr]
 """Expressions of an Option type that are not None here."""

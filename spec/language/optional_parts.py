@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from spec.language.context import Scope
-from spec.language.source import class_text
+from ionian.spec.language.context import Scope
+from ionian.spec.language.source import class_text
 
 
 def parts_of(cls: type) -> dict[str, Scope]:

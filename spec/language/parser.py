@@ -9,43 +9,43 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from types import FunctionType
 
-from spec.language import ir
-from spec.language.action_parser import action_body, parse_action
-from spec.language.annotations import (
+from ionian.spec.language import ir
+from ionian.spec.language.action_parser import action_body, parse_action
+from ionian.spec.language.annotations import (
     declares_switch,
     is_constant,
     read_type,
     read_value_type,
     read_variable,
 )
-from spec.language.channels import add_faults
-from spec.language.checks import check_protocol
-from spec.language.dropping import (
+from ionian.spec.language.channels import add_faults
+from ionian.spec.language.checks import check_protocol
+from ionian.spec.language.dropping import (
     drop_switches,
     dropped_actions,
     dropped_refinements,
     rules_left_behind,
 )
-from spec.language.enabling import Enabling
-from spec.language.environment import Environment
-from spec.language.errors import SpecError, is_shipped, nearest_or
-from spec.language.live.functions import Definition, read_function
-from spec.language.live.marks import MARKED_HELPERS, PROPERTY_KINDS
-from spec.language.live.members import Declaration, Members
-from spec.language.live.reading import Reading
-from spec.language.live.snapshots import Snapshot, is_fixed
-from spec.language.property_parser import parse_property, parse_refinement, parse_temporal
-from spec.language.quorum_kinds import DeclaredQuorums
-from spec.language.signatures import annotation_of, check_signature
-from spec.language.source import Source, class_text, docstring
-from spec.language.statements import BodyParser
-from spec.language.types import (
+from ionian.spec.language.enabling import Enabling
+from ionian.spec.language.environment import Environment
+from ionian.spec.language.errors import SpecError, is_shipped, nearest_or
+from ionian.spec.language.live.functions import Definition, read_function
+from ionian.spec.language.live.marks import MARKED_HELPERS, PROPERTY_KINDS
+from ionian.spec.language.live.members import Declaration, Members
+from ionian.spec.language.live.reading import Reading
+from ionian.spec.language.live.snapshots import Snapshot, is_fixed
+from ionian.spec.language.property_parser import parse_property, parse_refinement, parse_temporal
+from ionian.spec.language.quorum_kinds import DeclaredQuorums
+from ionian.spec.language.signatures import annotation_of, check_signature
+from ionian.spec.language.source import Source, class_text, docstring
+from ionian.spec.language.statements import BodyParser
+from ionian.spec.language.types import (
     BOOL,
     SortType,
     Type,
     closure,
 )
-from spec.language.values import rule_id
+from ionian.spec.language.values import rule_id
 
 
 class Definitions:

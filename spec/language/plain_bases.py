@@ -15,14 +15,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from types import CellType, CodeType, FunctionType
 
-from spec.language import ir
-from spec.language.dropping import without_parts
-from spec.language.errors import SpecError
-from spec.language.live.functions import names_of, read_function
-from spec.language.live.marks import is_generated
-from spec.language.live.reading import reading_of
-from spec.language.optional_parts import parts_of
-from spec.language.source import class_text
+from ionian.spec.language import ir
+from ionian.spec.language.dropping import without_parts
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.live.functions import names_of, read_function
+from ionian.spec.language.live.marks import is_generated
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.optional_parts import parts_of
+from ionian.spec.language.source import class_text
 
 
 def avoid_clashes(cls: type, read: Callable[..., None]) -> None:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar, overload
 
-from spec.language.live.marks import Mark
+from ionian.spec.language.live.marks import Mark
 
 Method: TypeAlias = Callable[..., Any]
 Methods: TypeAlias = Method | tuple[Method, ...]

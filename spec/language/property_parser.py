@@ -5,20 +5,20 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING
 
-from spec.language import ir
-from spec.language.edge.capping import capped
-from spec.language.environment import Environment
-from spec.language.live.functions import Definition
-from spec.language.results import PAIRS, mapped_by, side_of
-from spec.language.signatures import annotation_of, check_signature, parameter_type
-from spec.language.source import docstring
-from spec.language.statements import BodyParser
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.edge.capping import capped
+from ionian.spec.language.environment import Environment
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.results import PAIRS, mapped_by, side_of
+from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
+from ionian.spec.language.source import docstring
+from ionian.spec.language.statements import BodyParser
+from ionian.spec.language.types import (
     BOOL,
 )
 
 if TYPE_CHECKING:
-    from spec.language.parser import Definitions
+    from ionian.spec.language.parser import Definitions
 
 
 def parse_property(definitions: Definitions, method: Definition) -> ir.Property:

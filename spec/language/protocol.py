@@ -12,25 +12,25 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
-from spec.language import ir as tree
-from spec.language.choices import initial_choices, values_in
-from spec.language.context import Context, QuorumSystem, Scope, activate, active
-from spec.language.decorators import action as action
-from spec.language.decorators import action_property as action_property
-from spec.language.decorators import constraint as constraint
-from spec.language.decorators import eventually as eventually
-from spec.language.decorators import eventually_always as eventually_always
-from spec.language.decorators import infinitely_often as infinitely_often
-from spec.language.decorators import invariant as invariant
-from spec.language.decorators import lane as lane
-from spec.language.decorators import leads_to as leads_to
-from spec.language.decorators import lemma as lemma
-from spec.language.decorators import may_end as may_end
-from spec.language.decorators import refines as refines
-from spec.language.decorators import witness as witness
-from spec.language.dropping import without_parts
-from spec.language.edge.running import run
-from spec.language.errors import (
+from ionian.spec.language import ir as tree
+from ionian.spec.language.choices import initial_choices, values_in
+from ionian.spec.language.context import Context, QuorumSystem, Scope, activate, active
+from ionian.spec.language.decorators import action as action
+from ionian.spec.language.decorators import action_property as action_property
+from ionian.spec.language.decorators import constraint as constraint
+from ionian.spec.language.decorators import eventually as eventually
+from ionian.spec.language.decorators import eventually_always as eventually_always
+from ionian.spec.language.decorators import infinitely_often as infinitely_often
+from ionian.spec.language.decorators import invariant as invariant
+from ionian.spec.language.decorators import lane as lane
+from ionian.spec.language.decorators import leads_to as leads_to
+from ionian.spec.language.decorators import lemma as lemma
+from ionian.spec.language.decorators import may_end as may_end
+from ionian.spec.language.decorators import refines as refines
+from ionian.spec.language.decorators import witness as witness
+from ionian.spec.language.dropping import without_parts
+from ionian.spec.language.edge.running import run
+from ionian.spec.language.errors import (
     NotEnabled,
     ScopeError,
     SpecError,
@@ -38,26 +38,26 @@ from spec.language.errors import (
     running_line,
     short_path,
 )
-from spec.language.ladder import Rung
-from spec.language.live.marks import generated
-from spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
-from spec.language.live.witness import compare, compare_instance
-from spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
-from spec.language.parser import read_protocol, with_sorts
-from spec.language.plain_bases import avoid_clashes
-from spec.language.set_order import AscendingSet, ascending, order_matters
-from spec.language.sizing import add_quorum_kinds, check_quorum_sorts, check_tables
-from spec.language.sizing import kind_names as kind_names
-from spec.language.sizing import sort_option as sort_option
-from spec.language.source import class_text
-from spec.language.states import Overgrown as Overgrown
-from spec.language.states import State as State
-from spec.language.states import Step as Step
-from spec.language.states import within_scope as within_scope
-from spec.language.switches import init_with, with_switches
-from spec.language.types import SortType, elements_of
-from spec.language.values import ChannelSlot, Map, Seq, rule_id
-from spec.quorums import majorities
+from ionian.spec.language.ladder import Rung
+from ionian.spec.language.live.marks import generated
+from ionian.spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
+from ionian.spec.language.live.witness import compare, compare_instance
+from ionian.spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
+from ionian.spec.language.parser import read_protocol, with_sorts
+from ionian.spec.language.plain_bases import avoid_clashes
+from ionian.spec.language.set_order import AscendingSet, ascending, order_matters
+from ionian.spec.language.sizing import add_quorum_kinds, check_quorum_sorts, check_tables
+from ionian.spec.language.sizing import kind_names as kind_names
+from ionian.spec.language.sizing import sort_option as sort_option
+from ionian.spec.language.source import class_text
+from ionian.spec.language.states import Overgrown as Overgrown
+from ionian.spec.language.states import State as State
+from ionian.spec.language.states import Step as Step
+from ionian.spec.language.states import within_scope as within_scope
+from ionian.spec.language.switches import init_with, with_switches
+from ionian.spec.language.types import SortType, elements_of
+from ionian.spec.language.values import ChannelSlot, Map, Seq, rule_id
+from ionian.spec.quorums import majorities
 
 
 class Protocol:

@@ -9,13 +9,13 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping, Sequence
 
-from spec.language import ir
-from spec.language.annotations import read_type
-from spec.language.errors import ScopeError
-from spec.language.source import Source, class_text
-from spec.language.types import SortType
-from spec.language.values import Sort
-from spec.language.values.functions import members_of_kind
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import read_type
+from ionian.spec.language.errors import ScopeError
+from ionian.spec.language.source import Source, class_text
+from ionian.spec.language.types import SortType
+from ionian.spec.language.values import Sort
+from ionian.spec.language.values.functions import members_of_kind
 
 _EXAMPLE = "meeting_quorums = ((Electing, Choosing),)"
 

@@ -10,10 +10,10 @@ import ast
 import copy
 from collections.abc import Iterable
 
-from spec.language import ir
-from spec.language.live.functions import Definition, name_after_super
-from spec.language.source import without_docstring
-from spec.language.types import Type
+from ionian.spec.language import ir
+from ionian.spec.language.live.functions import Definition, name_after_super
+from ionian.spec.language.source import without_docstring
+from ionian.spec.language.types import Type
 
 PAIRS = ("leads_to", "progress")
 

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from typing import Any
 
-from spec.language import ir
-from spec.language.values import Map, sort_key
+from ionian.spec.language import ir
+from ionian.spec.language.values import Map, sort_key
 
 
 class AscendingSet(frozenset[Any]):

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import ast
 
-from spec.language import ir
-from spec.language.annotations import (
+from ionian.spec.language import ir
+from ionian.spec.language.annotations import (
     read_type,
 )
-from spec.language.quorum_kinds import DeclaredQuorums, named_by
-from spec.language.source import Source
-from spec.language.types import (
+from ionian.spec.language.quorum_kinds import DeclaredQuorums, named_by
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import (
     BOOL,
     EnumType,
     SetType,
     SortType,
     Type,
 )
-from spec.language.values.functions import members_of_kind
+from ionian.spec.language.values.functions import members_of_kind
 
 
 def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:

@@ -5,20 +5,20 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from spec.language import ir as tree
-from spec.language.context import Scope
-from spec.language.errors import (
+from ionian.spec.language import ir as tree
+from ionian.spec.language.context import Scope
+from ionian.spec.language.errors import (
     ScopeError,
     did_you_mean,
     short_path,
 )
-from spec.language.quorum_kinds import quorum_sizes
-from spec.language.tables import missing_key
-from spec.language.types import SortType
-from spec.quorums import majorities, of_size
+from ionian.spec.language.quorum_kinds import quorum_sizes
+from ionian.spec.language.tables import missing_key
+from ionian.spec.language.types import SortType
+from ionian.spec.quorums import majorities, of_size
 
 if TYPE_CHECKING:
-    from spec.language.protocol import Protocol
+    from ionian.spec.language.protocol import Protocol
 
 
 def check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:

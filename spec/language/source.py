@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, NoReturn
 
-from spec.language.errors import SpecError
-from spec.language.ir import Place
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.ir import Place
 
 
 @functools.lru_cache(maxsize=256)

@@ -7,20 +7,20 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import NoReturn
 
-from spec.language import ir, values
-from spec.language.arithmetic import SET_OPERATORS
-from spec.language.checks import accesses, order_dependent
-from spec.language.errors import SpecError, nearest_or
-from spec.language.inherited import inherited_method
-from spec.language.live.functions import Definition, name_after_super
-from spec.language.live.marks import MARKED_HELPERS
-from spec.language.local_names import LocalNames, names_set_by
-from spec.language.narrowing import Known, after, shown, unless_read
-from spec.language.operators import REFERENCE, map_form
-from spec.language.results import PAIRS, side_of, variable_of
-from spec.language.signatures import annotation_of, check_signature, parameter_type
-from spec.language.source import without_docstring
-from spec.language.types import (
+from ionian.spec.language import ir, values
+from ionian.spec.language.arithmetic import SET_OPERATORS
+from ionian.spec.language.checks import accesses, order_dependent
+from ionian.spec.language.errors import SpecError, nearest_or
+from ionian.spec.language.inherited import inherited_method
+from ionian.spec.language.live.functions import Definition, name_after_super
+from ionian.spec.language.live.marks import MARKED_HELPERS
+from ionian.spec.language.local_names import LocalNames, names_set_by
+from ionian.spec.language.narrowing import Known, after, shown, unless_read
+from ionian.spec.language.operators import REFERENCE, map_form
+from ionian.spec.language.results import PAIRS, side_of, variable_of
+from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
+from ionian.spec.language.source import without_docstring
+from ionian.spec.language.types import (
     BOOL,
     MapType,
     OptionType,

@@ -6,10 +6,10 @@ from collections import Counter
 from dataclasses import dataclass
 from typing import Any
 
-from spec.language.errors import (
+from ionian.spec.language.errors import (
     HistoryOverflow,
 )
-from spec.language.values import ChannelSlot, Map, Seq, show, sort_key
+from ionian.spec.language.values import ChannelSlot, Map, Seq, show, sort_key
 
 
 class State:

@@ -12,9 +12,9 @@ from dataclasses import fields, replace
 from itertools import combinations
 from typing import Any, TypeGuard
 
-from spec.language import ir
-from spec.language.context import Scope
-from spec.language.types import BOOL
+from ionian.spec.language import ir
+from ionian.spec.language.context import Scope
+from ionian.spec.language.types import BOOL
 
 _WITH_PARTS = (
     ir.Expr,

@@ -10,8 +10,15 @@ import itertools
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from spec.language import ir
-from spec.language.types import BOOL, EnumType, SortType, Type, elements_of, number_of_elements
+from ionian.spec.language import ir
+from ionian.spec.language.types import (
+    BOOL,
+    EnumType,
+    SortType,
+    Type,
+    elements_of,
+    number_of_elements,
+)
 
 _LONGEST = 8
 """The most tests that follow each other on one level."""

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, TypeAlias
 
-from spec.language.values import ChannelSlot, Ordered, Position, Sort, elements
+from ionian.spec.language.values import ChannelSlot, Ordered, Position, Sort, elements
 
 
 @dataclass(frozen=True)

@@ -19,9 +19,10 @@ of the lease in its request, so the spec needs no durations.
 
 from __future__ import annotations
 
-from spec.consensus import Value
-from spec.consensus_log import ConsensusLog, Slot
-from spec.language import (
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.consensus_log import ConsensusLog, Slot
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import (
     History,
     Map,
     Option,
@@ -44,8 +45,7 @@ from spec.language import (
     require,
     witness,
 )
-from spec.paxos import Prepare, Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.spec.paxos import Prepare, Proposal
 
 
 @record

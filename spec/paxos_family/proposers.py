@@ -15,7 +15,8 @@ from __future__ import annotations
 
 import enum
 
-from spec.language import (
+from ionian.spec.abstract.voting import Acceptor
+from ionian.spec.language import (
     Map,
     Option,
     Protocol,
@@ -30,7 +31,6 @@ from spec.language import (
     require,
     witness,
 )
-from spec.voting import Acceptor
 
 
 class Proposer(Sort):

@@ -6,10 +6,10 @@ this spec for Rafts that are not Ionian's own, and `ionian trace validate` uses 
 
 from __future__ import annotations
 
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, action, require
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role
-from spec.replicated_log import Index, Term
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Scope, action, require
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 
 class AnyRaft(DeployedRaft):

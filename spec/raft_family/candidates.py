@@ -11,7 +11,8 @@ at once which of its entries are committed, so it stops standing as early as it 
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import (
     Map,
     Protocol,
     Scope,
@@ -27,8 +28,7 @@ from spec.language import (
     subsets,
     witness,
 )
-from spec.raft import Node
-from spec.replicated_log import Index, Term
+from ionian.spec.raft import Node
 
 
 @record

@@ -10,7 +10,7 @@ Reports stay in a set, so each may arrive late, also from an earlier life of its
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,

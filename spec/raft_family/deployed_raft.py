@@ -15,7 +15,8 @@ Two further parts stand in `members.py` and `reads.py`. A scope turns them on wi
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import (
     Map,
     Rung,
     Scope,
@@ -28,9 +29,8 @@ from spec.language import (
     require,
     witness,
 )
-from spec.raft import AppendEntries, AppendReply, Node, Role
-from spec.reads import RaftWithReads
-from spec.replicated_log import Index, Term
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Role
+from ionian.spec.raft_family.reads import RaftWithReads
 
 
 class DeployedRaft(RaftWithReads):

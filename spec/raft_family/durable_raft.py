@@ -13,7 +13,7 @@ of its disk. `ionian prove durable-raft` proves this spec.
 
 Leases (`leases=1`) have timers here, so a new leader waits without knowing the earlier ones. Call
 a moment *old* once lease / (1 - drift) of true time has passed since. Clocks may run as they like
-within two bounds, which `proofs/deployed/drift.py` derives from their rates:
+within two bounds, which `proofs/raft/deployed/drift.py` derives from their rates:
 
 - A lease ends at the latest when the moment of its beginning is old (`let_time_pass`).
 - A wait ends at the earliest when the moment of its beginning is old (`old_leases_have_ended`).
@@ -21,8 +21,8 @@ within two bounds, which `proofs/deployed/drift.py` derives from their rates:
 
 from __future__ import annotations
 
-from spec.deployed_raft import DeployedRaft
-from spec.language import (
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,
@@ -39,8 +39,8 @@ from spec.language import (
     require,
     witness,
 )
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 
 class Round(Ordered, zero=True):

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import enum
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Option,
     Protocol,

@@ -7,7 +7,8 @@ in no configuration, so it needs no rule. Nodes answer all senders, members or n
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import (
     Map,
     Set,
     Switch,
@@ -19,8 +20,7 @@ from spec.language import (
     require,
     witness,
 )
-from spec.raft import Node, Raft, Role
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.spec.raft import Node, Raft, Role
 
 
 @configuration

@@ -14,9 +14,9 @@ Each step is also one of `deployed_raft.py`: a `timeout`, an `adopt_term` or a `
 
 from __future__ import annotations
 
-from spec.language import Set, Switch, action, in_force, require
-from spec.raft import Node, Raft, Role
-from spec.replicated_log import Entry, Value
+from ionian.spec.abstract.replicated_log import Entry, Value
+from ionian.spec.language import Set, Switch, action, in_force, require
+from ionian.spec.raft import Node, Raft, Role
 
 
 class RaftWithPreVote(Raft, variant=True):

@@ -5,15 +5,25 @@ spec watches one read of each leader, whichever that is.
 
 A lease is a committed entry that is still young, as in LeaseGuard (2025). A new leader commits
 nothing until the leases in its log have ended. The spec has no clocks, only this order of events.
-`proofs/deployed/drift.py` shows which wait gives that order.
+`proofs/raft/deployed/drift.py` shows which wait gives that order.
 """
 
 from __future__ import annotations
 
-from spec.language import History, Map, Set, Switch, Volatile, action, invariant, require, witness
-from spec.members import RaftWithMembers
-from spec.raft import Node, Role
-from spec.replicated_log import Index
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import (
+    History,
+    Map,
+    Set,
+    Switch,
+    Volatile,
+    action,
+    invariant,
+    require,
+    witness,
+)
+from ionian.spec.raft import Node, Role
+from ionian.spec.raft_family.members import RaftWithMembers
 
 
 class RaftWithReads(RaftWithMembers, variant=True):

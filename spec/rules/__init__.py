@@ -18,9 +18,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from spec.language import Protocol
-from spec.rules import candidates, deployed_raft, durable_raft, etcd_raft, multi_paxos, paxos, raft
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Protocol
+from ionian.spec.rules import (
+    candidates,
+    deployed_raft,
+    durable_raft,
+    etcd_raft,
+    multi_paxos,
+    paxos,
+    raft,
+)
+from ionian.spec.rules.record import Rule, Search
 
 __all__ = ["BY_SPEC", "Rule", "Search", "is_shipped", "rules_of"]
 

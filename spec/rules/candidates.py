@@ -1,9 +1,9 @@
-"""The rules of `spec/candidates.py`. Unlike all others, they are needed for progress."""
+"""The rules of `spec/raft_family/candidates.py`. Unlike all others, they are needed for progress."""
 
 from __future__ import annotations
 
-from spec.language import Scope
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Scope
+from ionian.spec.rules.record import Rule, Search
 
 _A_FOURTH_VOTER = Search(Scope(node=4, term=2, index=2))
 

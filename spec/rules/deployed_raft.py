@@ -1,4 +1,4 @@
-"""The rules that `spec/deployed_raft.py` adds: writes, members, reads and leases.
+"""The rules that `spec/raft_family/deployed_raft.py` adds: writes, members, reads and leases.
 
 The spec has many actions, so each search takes only those that its rule concerns.
 """
@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from spec.language import Scope
-from spec.rules import raft
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Scope
+from ionian.spec.rules import raft
+from ionian.spec.rules.record import Rule, Search
 
 _ELECTS = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader")
 _COPIES = (

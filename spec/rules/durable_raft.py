@@ -1,14 +1,14 @@
-"""The rules of `spec/durable_raft.py`, in which a write takes time and a crash can tear it.
+"""The rules of `spec/raft_family/durable_raft.py`, in which a write takes time and a crash can tear it.
 
 Every write adds several steps to a run. So the searches need more constraints than those of Raft.
 """
 
 from __future__ import annotations
 
-from spec.language import Scope
-from spec.quorums import weighted
-from spec.rules import deployed_raft, raft
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Scope
+from ionian.spec.quorums import weighted
+from ionian.spec.rules import deployed_raft, raft
+from ionian.spec.rules.record import Rule, Search
 
 _WRITES = ("begin_write", "write_hard_state", "finish_write")
 _VOTES = ("timeout", "handle_request_vote", "handle_vote_reply", "become_leader", *_WRITES)

@@ -1,14 +1,14 @@
-"""The rules of `spec/etcd_raft/`.
+"""The rules of `spec/raft_family/etcd_raft/`.
 
 Only the violations within one election are shallow enough for a search. For each other rule,
-`tests/spec/test_etcd_raft_rules.py` has a run that breaks it.
+`tests/spec/raft_family/test_etcd_raft_rules.py` has a run that breaks it.
 """
 
 from __future__ import annotations
 
-from spec.language import Scope
-from spec.rules import deployed_raft, raft
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Scope
+from ionian.spec.rules import deployed_raft, raft
+from ionian.spec.rules.record import Rule, Search
 
 _AN_ELECTION = Search(
     Scope(node=2, term=1, index=1, slot=1),

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from spec.language import Scope
-from spec.rules.record import Rule, Search
+from ionian.spec.language import Scope
+from ionian.spec.rules.record import Rule, Search
 
 ONE_TERM = Scope(node=3, term=1, index=1, value=1)
 TWO_TERMS = ONE_TERM.replace(term=2)

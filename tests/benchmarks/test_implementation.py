@@ -178,7 +178,7 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     where = subprocess.run(
-        [sys.executable, "-c", "import impl.raft.core as c; print(c.__file__)"],
+        [sys.executable, "-c", "import ionian.impl.raft.core as c; print(c.__file__)"],
         cwd=tmp_path,
         capture_output=True,
         text=True,

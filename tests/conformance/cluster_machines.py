@@ -19,13 +19,13 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from conformance import multi_paxos, paxos, raft
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.explaining.shorten import shorten
-from conformance.judging.progress import World, leader_of
-from conformance.making.cluster import ScriptedCluster
-from conformance.making.limits import limits_of, limits_restored
-from conformance.making.outcome import Failure
+from ionian.conformance import multi_paxos, paxos, raft
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.progress import World, leader_of
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.limits import limits_of, limits_restored
+from ionian.conformance.scenarios.outcome import Failure
 
 HOSTS = st.integers(1, 3)
 

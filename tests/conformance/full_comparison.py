@@ -5,11 +5,11 @@ The checker itself compares only what an event can have changed.
 
 from __future__ import annotations
 
-from conformance.judging.violation import NO_MESSAGE, Difference
-from conformance.raft import RaftCluster
-from conformance.raft.mapping import NodeState
-from model_check.behaviour.run import Run
-from spec.raft import Role
+from ionian.conformance.judges.violation import NO_MESSAGE, Difference
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.mapping import NodeState
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.raft import Role
 
 
 def all_differences(cluster: RaftCluster) -> list[Difference]:

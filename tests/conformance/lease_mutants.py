@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from impl.multi_paxos import Interval, LeaseGrant
+from ionian.impl.multi_paxos import Interval, LeaseGrant
 from tests.conformance.planting import Replacement, seeing, sent_early, setting
 
 

@@ -13,13 +13,13 @@ from random import Random
 
 import pytest
 
-from impl import multi_paxos, paxos
-from impl.host import multi_paxos_host, paxos_host
-from impl.multi_paxos import node as multi_paxos_node
-from impl.multi_paxos.leadership import Leadership
-from impl.multi_paxos.reads import QuorumReads
-from impl.paxos import acceptor as paxos_acceptor
-from impl.paxos.machine import Machine
+from ionian.impl import multi_paxos, paxos
+from ionian.impl.host import multi_paxos_host, paxos_host
+from ionian.impl.multi_paxos import node as multi_paxos_node
+from ionian.impl.multi_paxos.leadership import Leadership
+from ionian.impl.multi_paxos.reads import QuorumReads
+from ionian.impl.paxos import acceptor as paxos_acceptor
+from ionian.impl.paxos.machine import Machine
 
 Change = Callable[[pytest.MonkeyPatch], None]
 

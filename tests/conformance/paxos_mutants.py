@@ -3,9 +3,9 @@
 from dataclasses import replace
 from types import SimpleNamespace
 
-from impl import paxos
-from impl.multi_paxos import Accepted, Prepare, Promise
-from impl.paxos import Ballot, Proposal
+from ionian.impl import paxos
+from ionian.impl.multi_paxos import Accepted, Prepare, Promise
+from ionian.impl.paxos import Ballot, Proposal
 from tests.conformance.planting import Replacement, keeping, seeing, sent_early, setting
 
 

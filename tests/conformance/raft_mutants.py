@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from impl.raft import reads
-from impl.raft.messages import LIMIT, AppendReply, RequestVote, VoteReply
-from impl.raft.progress import Flow
-from impl.raft.ready import Role
-from impl.raft.tracing import Event
+from ionian.impl.raft import reads
+from ionian.impl.raft.messages import LIMIT, AppendReply, RequestVote, VoteReply
+from ionian.impl.raft.progress import Flow
+from ionian.impl.raft.ready import Role
+from ionian.impl.raft.tracing import Event
 from tests.conformance.planting import Replacement, keeping, seeing, setting
 
 

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from impl.raft import Members, NotLeader, Overloaded, ReadState, Role, membership
-from impl.raft.messages import LIMIT, AppendReply, VoteReply
+from ionian.impl.raft import Members, NotLeader, Overloaded, ReadState, Role, membership
+from ionian.impl.raft.messages import LIMIT, AppendReply, VoteReply
 from tests.conformance.planting import Replacement, seeing, setting
 
 

@@ -3,10 +3,10 @@
 import sys
 from dataclasses import replace
 
-from impl.raft import membership, reads
-from impl.raft.configurations import Configurations
-from impl.raft.messages import RequestVote
-from impl.raft.quorum import Voters
+from ionian.impl.raft import membership, reads
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.messages import RequestVote
+from ionian.impl.raft.quorum import Voters
 from tests.conformance.planting import Replacement, seeing, setting
 
 

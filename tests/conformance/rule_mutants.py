@@ -1,6 +1,6 @@
 """Mistakes in `impl/raft` and `impl/host`, for the rules that no other planted mistake breaks."""
 
-from impl.raft import Entries, HardState, Members, Role, election, membership, reads
+from ionian.impl.raft import Entries, HardState, Members, Role, election, membership, reads
 from tests.conformance.planting import Replacement, seeing
 
 

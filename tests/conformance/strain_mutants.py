@@ -1,6 +1,6 @@
 """Mistakes that show only on a lax storage, or while faults and writes go on."""
 
-from impl.raft import membership
+from ionian.impl.raft import membership
 from tests.conformance.planting import Replacement, seeing
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from conformance.raft import RaftCluster
-from conformance.raft.scenarios import RUNS
-from impl.raft.state import State
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.impl.raft.state import State
 from ionian.report.conformance import text
 from tests.conformance.planting import Replacement, hide, keeping
 from tests.conformance.reported_mutants import BELIEFS_AND_TIMERS

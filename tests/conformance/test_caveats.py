@@ -5,11 +5,11 @@ from collections import Counter
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS, Campaign
-from conformance.judging.sampling import FAILED
-from conformance.making.outcome import Failure
-from conformance.making.runs import UNDECIDED
 from ionian.cli.main import run
+from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.conformance.judges.sampling import FAILED
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.runs import UNDECIDED
 
 
 def campaign(**found) -> Campaign:

@@ -7,11 +7,11 @@ from contextlib import nullcontext
 
 import pytest
 
-from conformance.judging.violation import RefinementViolation
-from conformance.making.situations import round_trip
-from conformance.raft import RaftCluster
-from impl.raft import Entries, replication
-from impl.raft.messages import InstallSnapshot
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.scenarios.situations import round_trip
+from ionian.impl.raft import Entries, replication
+from ionian.impl.raft.messages import InstallSnapshot
 from tests.conformance.planting import Replacement
 
 

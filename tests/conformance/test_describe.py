@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.judging.describe import (
+from ionian.conformance.judges.describe import (
     comment_on_event,
     describe_event,
     describe_fault,
     describe_message,
 )
-from impl import paxos
-from impl.host.events import (
+from ionian.impl import paxos
+from ionian.impl.host.events import (
     BeginWrite,
     Compact,
     Crash,
@@ -25,11 +25,11 @@ from impl.host.events import (
     Tick,
     Transfer,
 )
-from impl.paxos import Ballot
-from impl.raft import Entries, Snapshot
-from impl.raft.messages import AppendEntries, InstallSnapshot, TimeoutNow, VoteReply
-from impl.simulation import faults
-from impl.simulation.nemesis import KINDS, draw_faults
+from ionian.impl.paxos import Ballot
+from ionian.impl.raft import Entries, Snapshot
+from ionian.impl.raft.messages import AppendEntries, InstallSnapshot, TimeoutNow, VoteReply
+from ionian.impl.simulation import faults
+from ionian.impl.simulation.nemesis import KINDS, draw_faults
 
 APPEND = AppendEntries(3, 1, 2, 4, 2, Entries(5, [2, 3], [b"a", b"b"]), 4, 0)
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.judging.violation import BrokenDuty
-from conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST, values_of_a_replica
-from conformance.raft.scenarios import RUNS
-from impl.raft import replication
-from impl.raft.members import MARK
-from impl.raft.progress import Progress
-from model_check.traces.raft_rules import NAMED
+from ionian.conformance.judges.violation import BrokenDuty
+from ionian.conformance.raft.duties import DUTIES, MATCH_IS_HIGHEST, values_of_a_replica
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.impl.raft import replication
+from ionian.impl.raft.members import MARK
+from ionian.impl.raft.progress import Progress
+from ionian.model_check.traces.raft_rules import NAMED
 from tests.conformance.planting import Replacement
 
 

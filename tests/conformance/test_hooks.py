@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from conformance.against.revision import read_working_tree
-from conformance.against.statements import Version
+from ionian.conformance.against.revision import read_working_tree
+from ionian.conformance.against.statements import Version
 from tests.conformance.planting import REPOSITORY
 
 

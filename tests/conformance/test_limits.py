@@ -8,10 +8,10 @@ from textwrap import dedent
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.making.limits import fixed_numbers, limits_of, limits_restored, set_limit
-from conformance.raft.cluster import RaftCluster
-from impl.raft import log
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.limits import fixed_numbers, limits_of, limits_restored, set_limit
+from ionian.impl.raft import log
 
 
 def test_a_limit_holds_until_the_end_of_the_run():
@@ -27,12 +27,12 @@ def test_a_limit_holds_until_the_end_of_the_run():
 def test_a_limit_that_a_refactor_has_removed_is_skipped():
     with limits_restored():
         RaftCluster(1).limit("MAX_OF_SOMETHING_ELSE", 2)
-    assert "MAX_OF_SOMETHING_ELSE" not in limits_of("impl.raft")
+    assert "MAX_OF_SOMETHING_ELSE" not in limits_of("ionian.impl.raft")
 
 
 def test_the_limits_of_the_implementations_are_all_made_small():
-    assert limits_of("impl.raft") == ["_READ_AT_ONCE", "MAX_BATCH_ENTRIES"]
-    assert limits_of("impl.multi_paxos") == ["_MOST_CAUGHT_UP"]  # _MOST_COMMITTED is equal
+    assert limits_of("ionian.impl.raft") == ["_READ_AT_ONCE", "MAX_BATCH_ENTRIES"]
+    assert limits_of("ionian.impl.multi_paxos") == ["_MOST_CAUGHT_UP"]  # _MOST_COMMITTED is equal
     assert not any(fixed_numbers(runs.cluster.package()) for runs in IMPLEMENTATIONS.values())
 
 

@@ -13,16 +13,16 @@ from random import Random
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.judging.progress import Stuck
-from conformance.judging.violation import RefinementViolation
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.violation import RefinementViolation
 
 sys.path.insert(0, str(Path(__file__).parent))
 from cluster_machines import MACHINES, search
 
-from impl.multi_paxos import Log
-from impl.paxos.acceptor import Acceptor, AcceptorState
-from impl.raft.state import State
+from ionian.impl.multi_paxos import Log
+from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
+from ionian.impl.raft.state import State
 from ionian.report.conformance import text
 from tests.conformance.planting import Replacement
 

@@ -4,15 +4,15 @@ from itertools import product
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
-from conformance.explaining.reason import reason_of
-from conformance.explaining.repeat import Step, renamed
-from conformance.judging.violation import RefinementViolation
-from conformance.making.limits import limits_restored
-from conformance.making.outcome import Outcome
-from conformance.raft import RaftCluster
-from conformance.raft.scenarios import RUNS
-from proofs import shipped_proof
+from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.counterexamples.repeat import Step, renamed
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Outcome
+from ionian.proofs import shipped_proof
 from tests.conformance.planting import Replacement, setting
 from tests.conformance.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
 

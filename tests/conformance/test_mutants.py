@@ -10,7 +10,7 @@ from unittest import SkipTest
 
 import pytest
 
-from conformance.making.limits import limits_restored
+from ionian.conformance.scenarios.limits import limits_restored
 from tests.conformance.mutants import TABLE, NotApplicable, Replacement, catch, everyone, main
 
 QUICK = (

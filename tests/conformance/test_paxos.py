@@ -29,20 +29,20 @@ from paxos_changes import (
     small_batches_are_applied,
 )
 
-from conformance import multi_paxos, paxos
-from conformance.explaining.reason import reason_of
-from conformance.explaining.shorten import shorten
-from conformance.judging.checker import Unreadable
-from conformance.judging.progress import Stuck
-from conformance.judging.violation import RefinementViolation
-from conformance.making.chaos import Chaos
-from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
-from conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
-from conformance.paxos.scenarios import RUNS as PAXOS_RUNS
-from conformance.paxos.translation import Translation
-from impl.multi_paxos.leadership import Leadership
-from impl.paxos import weighted
-from impl.paxos.acceptor import Acceptor, AcceptorState
+from ionian.conformance import multi_paxos, paxos
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.checker import Unreadable
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
+from ionian.conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
+from ionian.conformance.paxos.scenarios import RUNS as PAXOS_RUNS
+from ionian.conformance.paxos.translation import Translation
+from ionian.conformance.scenarios.chaos import Chaos
+from ionian.impl.multi_paxos.leadership import Leadership
+from ionian.impl.paxos import weighted
+from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 
 
 @pytest.mark.slow
@@ -301,6 +301,6 @@ def test_a_mistake_is_told_and_shown_again(monkeypatch):
     assert len(failure.play.moves) < 10
     assert isinstance(failure.play.replay()[0], RefinementViolation)
     code = failure.play.as_code()
-    assert code.startswith("from conformance.paxos import PaxosCluster\n")
+    assert code.startswith("from ionian.conformance.paxos import PaxosCluster\n")
     with pytest.raises(RefinementViolation):
         exec(code, {})

@@ -4,10 +4,10 @@ from collections import Counter
 
 import pytest
 
-from conformance.explaining.reason import reason_of
-from conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS
-from conformance.multi_paxos.scenarios import RUNS
 from ionian.cli.main import run
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS
+from ionian.conformance.multi_paxos.scenarios import RUNS
 from tests.conformance.lease_mutants import LEASES
 from tests.conformance.mutants import named
 from tests.conformance.paxos_changes import late_replies

@@ -10,19 +10,19 @@ from types import SimpleNamespace
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.explaining.shorten import shorten
-from conformance.judging.progress import Clients, Stuck, World, draw_world
-from conformance.making.chaos import Chaos
-from conformance.making.outcome import Failure
-from conformance.multi_paxos import MultiPaxosCluster
-from conformance.paxos import PaxosCluster
-from conformance.raft import RaftCluster
-from impl.multi_paxos import Node
-from impl.multi_paxos import node as multi_paxos_node
-from impl.paxos.acceptor import Acceptor
-from impl.raft import Raft, core, election, replication
-from impl.raft.messages import RequestVote, VoteReply
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.progress import Clients, Stuck, World, draw_world
+from ionian.conformance.multi_paxos import MultiPaxosCluster
+from ionian.conformance.paxos import PaxosCluster
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.impl.multi_paxos import Node
+from ionian.impl.multi_paxos import node as multi_paxos_node
+from ionian.impl.paxos.acceptor import Acceptor
+from ionian.impl.raft import Raft, core, election, replication
+from ionian.impl.raft.messages import RequestVote, VoteReply
 from ionian.report.conformance import text
 
 WORLDS = [

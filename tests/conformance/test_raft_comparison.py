@@ -10,12 +10,12 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
-from conformance.judging.checker import Unreadable
-from conformance.raft import RaftCluster
-from conformance.raft.mapping import view_of
-from impl.raft import Entries, HardState, Ready, Snapshot
-from impl.raft.messages import AppendReply
-from spec.raft import Role
+from ionian.conformance.judges.checker import Unreadable
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.mapping import view_of
+from ionian.impl.raft import Entries, HardState, Ready, Snapshot
+from ionian.impl.raft.messages import AppendReply
+from ionian.spec.raft import Role
 
 
 @pytest.fixture

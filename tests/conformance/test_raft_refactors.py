@@ -8,16 +8,16 @@ from dataclasses import replace
 
 import pytest
 
-from conformance.campaign import MIX
-from conformance.judging.violation import RefinementViolation
-from conformance.making.situations import round_trip
-from conformance.raft import RaftCluster
-from conformance.raft.mapping import RaftNode
-from conformance.raft.scenarios import RUNS
-from impl.raft import replication
-from impl.raft.messages import AppendReply
-from impl.raft.state import State
-from spec.raft import Node
+from ionian.conformance.campaign import MIX
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.mapping import RaftNode
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.situations import round_trip
+from ionian.impl.raft import replication
+from ionian.impl.raft.messages import AppendReply
+from ionian.impl.raft.state import State
+from ionian.spec.raft import Node
 from tests.conformance.planting import Replacement, keeping
 
 

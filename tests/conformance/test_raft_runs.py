@@ -12,14 +12,13 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
-from conformance.explaining.shorten import shorten
-from conformance.judging import progress
-from conformance.judging.progress import Stuck, World
-from conformance.making.chaos import Chaos, Recorder
-from conformance.raft import steps
-from conformance.raft.checker import Checker
-from conformance.raft.cluster import RaftCluster
-from conformance.raft.scenarios import (
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges import progress
+from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.raft import steps
+from ionian.conformance.raft.checker import Checker
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.scenarios import (
     RUNS,
     SCENARIOS,
     draw_settings,
@@ -29,14 +28,15 @@ from conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from impl.raft import MessageError
-from impl.raft.messages import VoteReply
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.network import Link
-from impl.simulation.simulation import Simulation
+from ionian.conformance.scenarios.chaos import Chaos, Recorder
+from ionian.impl.raft import MessageError
+from ionian.impl.raft.messages import VoteReply
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.network import Link
+from ionian.impl.simulation.simulation import Simulation
 from ionian.report.conformance import text
-from spec.deployed_raft import DeployedRaft
-from spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 
 @pytest.mark.slow
@@ -62,7 +62,7 @@ def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(m
     def refuse(*_):
         raise MessageError("AppendEntries", "term", "planted")
 
-    monkeypatch.setattr(f"impl.raft.core.Raft.{method}", refuse)
+    monkeypatch.setattr(f"ionian.impl.raft.core.Raft.{method}", refuse)
     failure = RUNS.simulation(0, 3).failure
     assert "AppendEntries.term: planted" in str(failure.error)
     short = shorten(failure, RUNS)
@@ -205,8 +205,8 @@ def test_when_the_trouble_is_over_clients_are_served():
 
 
 def test_a_cluster_that_serves_nobody_is_stuck(monkeypatch):
-    monkeypatch.setattr("conformance.making.cluster.PATIENCE", 20)
-    monkeypatch.setattr("impl.raft.core.Raft.step", lambda node, message: None)
+    monkeypatch.setattr("ionian.conformance.scenarios.cluster.PATIENCE", 20)
+    monkeypatch.setattr("ionian.impl.raft.core.Raft.step", lambda node, message: None)
     failure = RUNS.chaos(1, 3, count=50).failure
     assert isinstance(failure.error, Stuck)
     assert shorten(failure, RUNS).play.moves == [("recover", World())]
@@ -272,6 +272,6 @@ def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
     monkeypatch.setattr(progress, "leader_of", eval(as_if_there))
     with pytest.raises(
         IonianError,
-        match=r"Raft has no attribute `chief`, which conformance/judging/progress.py:1 reads",
+        match=r"Raft has no attribute `chief`, which conformance/judges/progress.py:1 reads",
     ):
         RUNS.chaos(0, 3, count=10)

@@ -9,14 +9,14 @@ from dataclasses import replace
 
 import pytest
 
-from conformance.explaining.reason import reason_of
-from conformance.judging.violation import RefinementViolation
-from conformance.making.situations import tell
-from conformance.raft import RaftCluster
-from conformance.raft.scenarios import RUNS
-from impl.raft import Entries, core
-from impl.raft.messages import AppendEntries, AppendReply, VoteReply
-from impl.raft.state import State
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.situations import tell
+from ionian.impl.raft import Entries, core
+from ionian.impl.raft.messages import AppendEntries, AppendReply, VoteReply
+from ionian.impl.raft.state import State
 from ionian.report.conformance import text
 
 SEEDS = 12
@@ -148,5 +148,7 @@ def test_a_commit_index_that_falls_is_no_knowledge_that_comes_later(monkeypatch)
 
 
 def test_a_log_that_withholds_its_entries_does_not_stop_the_checker(monkeypatch):
-    monkeypatch.setattr("impl.raft.log.Log.entries", lambda _, first, *__: Entries(first, [], []))
+    monkeypatch.setattr(
+        "ionian.impl.raft.log.Log.entries", lambda _, first, *__: Entries(first, [], [])
+    )
     assert "returns no entry 1" in found()

@@ -5,15 +5,15 @@ from random import Random
 
 import pytest
 
-from conformance.campaign import MIX, SEEDS, Campaign
-from conformance.judging.progress import Stuck
-from conformance.judging.violation import RefinementViolation
-from conformance.making.limits import limits_restored
-from conformance.making.swarm import varied
-from conformance.raft import RaftCluster, offers
-from conformance.raft.rules import answers, flow, leases, options, timers
-from conformance.raft.scenarios import RUNS
-from impl.raft import Config, StorageError
+from ionian.conformance.campaign import MIX, SEEDS, Campaign
+from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster, offers
+from ionian.conformance.raft.rules import answers, flow, leases, options, timers
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.swarm import varied
+from ionian.impl.raft import Config, StorageError
 from tests.conformance.planting import Replacement
 from tests.conformance.rare_mutants import INTERRUPTED_CHANGES, OPTIONS, RARE_CALLS, REPLACED_WRITES
 

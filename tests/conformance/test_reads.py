@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.judging.reads import Reads
-from impl.host.events import Deliver, FinishWrite
-from impl.raft import ReadState
+from ionian.conformance.judges.reads import Reads
+from ionian.impl.host.events import Deliver, FinishWrite
+from ionian.impl.raft import ReadState
 
 
 @pytest.mark.parametrize(

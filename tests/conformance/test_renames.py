@@ -6,14 +6,14 @@ from random import Random
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS, Campaign
-from conformance.judging.progress import draw_world
-from conformance.raft.scenarios import RUNS
-from impl import multi_paxos, paxos
-from impl.raft.progress import Progress
-from impl.raft.state import State
+from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.conformance.judges.progress import draw_world
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.impl import multi_paxos, paxos
+from ionian.impl.raft.progress import Progress
+from ionian.impl.raft.state import State
 from ionian.report.caveats import uncovered
-from spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError
 from tests.conformance.planting import Replacement, hide
 
 
@@ -60,7 +60,7 @@ def test_votes_with_other_values_are_listed():
 
 
 def test_a_number_that_stays_large_is_listed(monkeypatch):
-    monkeypatch.setattr("impl.raft.log.PAGE", 1 << 9, raising=False)
+    monkeypatch.setattr("ionian.impl.raft.log.PAGE", 1 << 9, raising=False)
     assert checks_off() == ["small values of PAGE, which may be needed as written"]
 
 

@@ -8,17 +8,17 @@ from io import StringIO
 import pytest
 from rich.console import Console
 
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.explaining.repeat import Repetition, Step, renamed
-from conformance.explaining.shorten import shorten
-from conformance.judging.progress import World
-from conformance.judging.violation import RefinementViolation
-from conformance.making.outcome import Failure
-from conformance.making.play import Play
-from conformance.raft.cluster import RaftCluster
-from conformance.raft.scenarios import RUNS
-from impl.raft import replication
-from impl.raft.messages import RequestVote
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.counterexamples.repeat import Repetition, Step, renamed
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.progress import World
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.play import Play
+from ionian.impl.raft import replication
+from ionian.impl.raft.messages import RequestVote
 from ionian.report.conformance import print_failure
 from tests.conformance.mutants import named
 
@@ -113,7 +113,7 @@ def test_a_run_is_shortened_to_one_node_if_one_shows_the_mistake():
 
 
 def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
-    monkeypatch.setattr("conformance.explaining.shorten._MOST_EVENTS", 300)
+    monkeypatch.setattr("ionian.conformance.counterexamples.shorten._MOST_EVENTS", 300)
     with named("committed entries beyond the first batch are never applied").in_place():
         out = Console(file=StringIO())
         print_failure(out, shorten(RUNS.run(0, 3).failure, RUNS))

@@ -5,15 +5,15 @@ from typing import get_args
 
 import pytest
 
-from conformance.making.chaos import Chaos
-from conformance.making.echoes import echo
-from conformance.making.runs import UNDECIDED
-from conformance.making.situations import pass_time, rest
-from conformance.raft import RaftCluster
-from conformance.raft.routes.follow import stored_routes
-from conformance.raft.routes.search import find, searches
-from conformance.raft.scenarios import RUNS
-from impl.raft.messages import Message
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.routes.follow import stored_routes
+from ionian.conformance.raft.routes.search import find, searches
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.scenarios.echoes import echo
+from ionian.conformance.scenarios.runs import UNDECIDED
+from ionian.conformance.scenarios.situations import pass_time, rest
+from ionian.impl.raft.messages import Message
 from tests.conformance.mutants import named
 
 ROUTES = stored_routes()

@@ -2,10 +2,10 @@
 
 import pytest
 
-from conformance.campaign import MIX, SEEDS
-from conformance.raft.scenarios import RUNS
-from proofs.rules.excerpts import marks
-from spec.rules import BY_SPEC
+from ionian.conformance.campaign import MIX, SEEDS
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.shipped_proofs.rules.excerpts import marks
+from ionian.spec.rules import BY_SPEC
 from tests.conformance.mutants import everyone
 from tests.conformance.rare_mutants import REPLACED_WRITES
 from tests.conformance.reported_mutants import MEMBERS_AND_LEASES

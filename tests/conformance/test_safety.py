@@ -2,17 +2,17 @@
 
 import pytest
 
-from conformance.campaign import Campaign, find_implementation
-from conformance.judging.safety import NodeFacts, Safety
-from conformance.judging.violation import RefinementViolation
-from conformance.making.runs import Runs
-from conformance.own_raft.cluster import OwnRaftCluster
-from conformance.own_raft.following import FollowedNode
-from conformance.raft.checker import Checker
-from conformance.raft.cluster import RaftCluster
-from impl.raft import Role
 from ionian.cli.main import run
-from model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_LEADER
+from ionian.conformance.campaign import Campaign, find_implementation
+from ionian.conformance.judges.safety import NodeFacts, Safety
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.own_raft.following import FollowedNode
+from ionian.conformance.raft.checker import Checker
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.runs import Runs
+from ionian.impl.raft import Role
+from ionian.model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_LEADER
 
 USURPER = """
 class Node:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.campaign import IMPLEMENTATIONS
 
 
 @pytest.mark.slow

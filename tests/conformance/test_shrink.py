@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conformance.explaining.delta_debugging import shrink
+from ionian.conformance.counterexamples.delta_debugging import shrink
 
 
 def needing(needed):

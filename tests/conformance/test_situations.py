@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import pytest
 
-from conformance import raft
-from conformance.campaign import IMPLEMENTATIONS, MIX
-from conformance.making.situations import settle
-from conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
-from conformance.raft.scenarios import RUNS as RAFT
+from ionian.conformance import raft
+from ionian.conformance.campaign import IMPLEMENTATIONS, MIX
+from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
+from ionian.conformance.raft.scenarios import RUNS as RAFT
+from ionian.conformance.scenarios.situations import settle
 
 
 @pytest.mark.parametrize("nodes", [2, 3, 5])

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from conformance.raft.storage import StorageContract
 from examples.file_storage import FileStorage, record
-from impl.raft import Entries, MemoryStorage, StorageError
+from ionian.conformance.raft.storage import StorageContract
+from ionian.impl.raft import Entries, MemoryStorage, StorageError
 
 TESTS = [name for name in vars(StorageContract) if name.startswith("test_")]
 WRITTEN, BEGINNING, GOES_ON = CHECKS = [name for name in TESTS if "sequence" not in name]

@@ -9,10 +9,10 @@ from unittest import SkipTest
 
 import pytest
 
-from conformance.raft.storage import StorageContract
-from conformance.raft.storage_sequences import ALPHABET, short_sequences
 from examples.file_storage import FileStorage, record
-from impl.raft import Entries, MemoryStorage
+from ionian.conformance.raft.storage import StorageContract
+from ionian.conformance.raft.storage_sequences import ALPHABET, short_sequences
+from ionian.impl.raft import Entries, MemoryStorage
 
 
 def contract(storage, **settings) -> StorageContract:

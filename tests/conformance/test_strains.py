@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
-from conformance.judging.progress import Stuck, World
-from conformance.multi_paxos import MultiPaxosCluster
-from conformance.own_raft.cluster import OwnRaftCluster
-from conformance.raft import RaftCluster
 from examples.small_raft import Node
-from impl.paxos import Prepare, Promise
+from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
+from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.multi_paxos import MultiPaxosCluster
+from ionian.conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.raft import RaftCluster
+from ionian.impl.paxos import Prepare, Promise
 from tests.conformance.planting import Replacement
 from tests.conformance.strain_mutants import (
     CANDIDATES,

@@ -12,14 +12,14 @@ from pathlib import Path
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS, Campaign
-from conformance.explaining.reason import SENTENCES, reason_of
-from conformance.judging.violation import RefinementViolation
-from conformance.raft import RaftCluster
-from impl.raft.state import State
 from ionian.cli.main import run
+from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.conformance.counterexamples.reason import SENTENCES, reason_of
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.impl.raft.state import State
+from ionian.model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, NAMED, ONLY_CONFLICTS_GO
 from ionian.report.conformance import text
-from model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, NAMED, ONLY_CONFLICTS_GO
 
 sys.path.insert(0, str(Path(__file__).parent))
 from tests.conformance.mutants import MUTANTS, catch
@@ -71,7 +71,9 @@ def test_the_state_after_and_the_steps_that_come_nearest(votes_twice):
 
 
 def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
-    monkeypatch.setattr("impl.raft.log.Log.conflict", lambda log, entries: entries.first_index)
+    monkeypatch.setattr(
+        "ionian.impl.raft.log.Log.conflict", lambda log, entries: entries.first_index
+    )
 
     def happens(c):
         c.elect(1)
@@ -126,16 +128,16 @@ def test_the_reason_comes_with_the_rule_of_raft(mistake, reason, rule):
 
 def test_a_hint_that_the_spec_refuses_is_shown_with_the_guard_and_its_values(monkeypatch):
     monkeypatch.setattr(
-        "impl.raft.election.count_vote",
-        lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(
-            node
-        ),
+        "ionian.impl.raft.election.count_vote",
+        lambda node, voter, granted: __import__(
+            "ionian.impl.raft.election"
+        ).raft.election.become_leader(node),
     )
     monkeypatch.setattr(
-        "impl.raft.core.election.count_vote",
-        lambda node, voter, granted: __import__("impl.raft.election").raft.election.become_leader(
-            node
-        ),
+        "ionian.impl.raft.core.election.count_vote",
+        lambda node, voter, granted: __import__(
+            "ionian.impl.raft.election"
+        ).raft.election.become_leader(node),
     )
     found = violation(lambda c: c.elect(1))
     (refusal,) = found.refusals
@@ -181,7 +183,7 @@ def test_what_the_implementation_raises_is_a_failure_too(monkeypatch):
     def broken(self, context):
         raise KeyError(context)
 
-    monkeypatch.setattr("impl.raft.core.Raft.read", broken)
+    monkeypatch.setattr("ionian.impl.raft.core.Raft.read", broken)
     campaign = Campaign(IMPLEMENTATIONS["raft"], 3)
     campaign.go([1])
     assert not isinstance(campaign.failure.error, RefinementViolation)
@@ -226,7 +228,7 @@ def test_an_implementation_that_conforms(capsys, tmp_path):
     result = json.loads((tmp_path / "r.json").read_text())
     assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
     assert lines[1].startswith(
-        f"covered: impl/raft against spec/deployed_raft.py, {result['events']:,} events, "
+        f"covered: impl/raft against spec/raft_family/deployed_raft.py, {result['events']:,} events, "
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
     assert lines[3].startswith("  rarest situations: ")
@@ -253,7 +255,7 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(
     assert lines[-4:] == [
         "n1 sent RequestVote before its disk write had finished.",
         "",
-        "DIVERGES  impl/raft does not follow spec/deployed_raft.py (seed 0)",
+        "DIVERGES  impl/raft does not follow spec/raft_family/deployed_raft.py (seed 0)",
         "next: ionian refine impl raft --seed 0 --full (this run as Python)",
     ]
     result = json.loads((tmp_path / "r.json").read_text())

@@ -13,8 +13,8 @@ import sys
 import pytest
 
 from ionian.cli.main import run
-from spec.deployed_raft import DeployedRaft
-from spec.raft import Raft
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.against.repositories import Repository
 from tests.conformance.mutants import REPOSITORY
 from tests.docs.pages import assert_shown
@@ -84,7 +84,7 @@ def test_the_correct_refactor_passes(ionian):
     assert status == 0
     proof = "proof of this spec (not run now): ionian prove deployed-raft"
     for start in (
-        "covered: impl/raft against spec/deployed_raft.py, ",
+        "covered: impl/raft against spec/raft_family/deployed_raft.py, ",
         "  runs:",
         "  rarest situations:",
         proof,
@@ -122,7 +122,7 @@ def test_its_commands_work():
         run(
             [
                 "check",
-                "spec/deployed_raft.py",
+                "spec/raft_family/deployed_raft.py",
                 *["--nodes", "2", "--terms", "1", "--index", "1", "--values", "1"],
             ]
         )

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from conformance.own_raft.node import ATTRIBUTES, METHODS
 from ionian.cli.main import run
+from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = (ROOT / "docs" / "check-your-own-raft.md").read_text(encoding="utf-8")

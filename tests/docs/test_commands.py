@@ -14,7 +14,7 @@ from tests.docs.pages import DOCS
 
 OTHER_PAGES = [
     DOCS.parent / page
-    for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code.md")
+    for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code/README.md")
 ]
 TUTORIALS = {
     "explore-in-the-browser.md",

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from ionian import Scope, check
-from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.rule_removal import Experiment, run_experiment
-from spec.language import Protocol, ir
+from ionian.model_check.explore.rule_removal import Experiment, run_experiment
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol, ir
 from tests.model_check.tlc import JAR, judge
 
 FOLDER = Path(__file__).parents[2] / "examples" / "protocols"

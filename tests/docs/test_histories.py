@@ -42,7 +42,7 @@ def test_an_example(
 
 
 def test_the_columns_name_the_formats_and_models() -> None:
-    from model_check.histories import FORMATS, MODELS
+    from ionian.model_check.histories import FORMATS, MODELS
 
     for model in MODELS.values():
         (row,) = re.findall(rf"^\| `{model.name}` \|.*$", DOCUMENT, flags=re.MULTILINE)

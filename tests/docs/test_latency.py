@@ -12,9 +12,9 @@ import click
 import pytest
 
 from benchmarks.latency import PAGE, PICTURE, TRANSCRIPT, transcript
-from impl.latency.topology import shipped
 from ionian.cli.latency import latency
 from ionian.cli.main import run
+from ionian.impl.latency.topology import shipped
 from tests.docs.pages import section
 
 TEXT = section("simulate-a-cluster.md", "Latency")

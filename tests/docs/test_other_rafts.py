@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.validate import check_trace
-from spec.raft import Raft
+from ionian.model_check.traces.validate import check_trace
+from ionian.spec.raft import Raft
 from tests.docs.test_index import headings
 
 ROOT = Path(__file__).parents[2]

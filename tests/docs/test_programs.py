@@ -23,10 +23,10 @@ QUICK = ["", ".commands checks", ".commands proofs", ".implementation"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
-    "-m proofs.ledger FILE": "-m proofs.ledger examples/protocols/fenced_lock_proof.py",
-    "-m proofs.rules.runs SPEC": "-m proofs.rules.runs voting",
-    "-m proofs.ledger raft": "-m proofs.ledger paxos",
-    "-m proofs.ledger deployed-raft": "-m proofs.ledger voting",
+    "-m ionian.generate.ledger FILE": "-m ionian.generate.ledger examples/protocols/fenced_lock_proof.py",
+    "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
+    "-m ionian.generate.ledger raft": "-m ionian.generate.ledger paxos",
+    "-m ionian.generate.ledger deployed-raft": "-m ionian.generate.ledger voting",
     "-m tests.conformance.mutants --write": (
         "-m tests.conformance.mutants --write 'one vote too few'"
     ),
@@ -51,14 +51,14 @@ ELSEWHERE = {
     *(f"-m benchmarks.{name}" for name in ("serve rates", "serve stress")),
     "-m benchmarks.runtime rate latency waiters",
     "-m benchmarks.runtime failover growth snapshot dicts link",
-    *(f"-m proofs.second_solver{option}" for option in ("", " --deployed")),
+    *(f"-m ionian.generate.second_solver{option}" for option in ("", " --deployed")),
 }
 """tests/benchmarks and tests/proofs run these."""
 NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
 
 
 def test_the_tables_name_only_commands_that_are_shown():
-    assert {*SMALLER, *ELSEWHERE, "-m proofs.study"} <= PROGRAMS
+    assert {*SMALLER, *ELSEWHERE, "-m ionian.generate.lemma_pages"} <= PROGRAMS
     assert "-m planted" in SELECTIONS
 
 

@@ -15,10 +15,10 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from model_check.prove.houdini import suggest
-from model_check.prove.obligations import obligations_of
-from model_check.prove.prover import Limits, Prover
-from spec.language import Protocol
+from ionian.model_check.prove.houdini import suggest
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.spec.language import Protocol
 
 DOCS = Path(__file__).parents[2] / "docs"
 SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")

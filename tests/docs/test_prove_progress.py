@@ -36,7 +36,7 @@ def test_a_command_prints_what_is_shown(number, tmp_path):
     ("excerpt", "file"),
     [
         (THEOREM, "docs/lock_service.py"),
-        (PAXOS, "proofs/progress/paxos.py"),
+        (PAXOS, "proofs/paxos/progress.py"),
         (OLDEST, "tests/model_check/progress/fair_locks.py"),
     ],
     ids=["theorem", "paxos", "oldest"],

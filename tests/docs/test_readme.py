@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.behaviour.cache_folder import cache_root
+from ionian.model_check.shared.process.cache_folder import cache_root
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
@@ -79,7 +79,9 @@ COMMANDS = {
     "ionian prove impl paxos": Command(long=True),
     "ionian prove multi-paxos": Command(long=True),
     "ionian refine impl raft": Command(
-        long=True, quick=" --seeds 2", distinct="covered: impl/raft against spec/deployed_raft.py, "
+        long=True,
+        quick=" --seeds 2",
+        distinct="covered: impl/raft against spec/raft_family/deployed_raft.py, ",
     ),
 }
 

@@ -8,10 +8,10 @@ import pytest
 
 import ionian
 import ionian.objects
-import spec.language
-from ionian.cli import reference
-from model_check.behaviour.verdict import EXIT_STATUS
-from spec.consensus import Consensus
+import ionian.spec.language
+from ionian.generate import commands as reference
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.spec.abstract.consensus import Consensus
 from tests.docs.pages import DOCS
 from tests.released.surface import JSON_COMMANDS, json_of
 
@@ -29,7 +29,7 @@ def table(page, heading):
 
 def test_the_page_of_commands_is_current():
     is_current = reference.current(CLI) == CLI
-    assert is_current, "run: python -m ionian.cli.reference"
+    assert is_current, "run: python -m ionian.generate.commands"
 
 
 def test_each_verdict_stands_beside_its_status():
@@ -52,7 +52,7 @@ def test_the_example_runs(capsys):
 
 def test_every_name_of_ionian_is_described():
     public = {*ionian.__all__, *ionian._RUNTIME, *ionian._OWN_RAFT, *ionian.objects.__all__}
-    assert public - set(spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
+    assert public - set(ionian.spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
     for (call,), _ in table(API, "function"):
         name, *parameters = re.findall(r"\w+", call)
         assert set(parameters) <= set(inspect.signature(getattr(ionian, name)).parameters)

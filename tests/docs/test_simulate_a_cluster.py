@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from impl.simulation import faults
-from impl.simulation.workload import OBJECTS
 from ionian.cli.main import run
+from ionian.impl.simulation import faults
+from ionian.impl.simulation.workload import OBJECTS
 from tests.docs.pages import outside
 
 DOCUMENT = outside("simulate-a-cluster.md", "Latency")

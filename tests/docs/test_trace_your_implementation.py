@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
+from ionian.model_check.traces.validate import check_trace
 from tests.docs.pages import assert_shown, outside
 
 ROOT = Path(__file__).parents[2]

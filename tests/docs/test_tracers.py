@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 
-from model_check.traces.raft_rules import SNAPSHOT_REPLACES
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import Result
+from ionian.model_check.traces.raft_rules import SNAPSHOT_REPLACES
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import Result
 
 TRACERS = Path(__file__).parents[2] / "examples" / "tracers"
 SOURCES = Path(os.environ.get("GOPATH", "/usr/share/gocode"))  # where Debian puts Go libraries

@@ -18,9 +18,9 @@ from urllib.request import ProxyHandler, build_opener
 import pytest
 
 import ionian
-from impl.runtime.replica.settings import Options, Settings
-from impl.runtime.testing.ports import reserve_address
 from ionian import objects
+from ionian.impl.runtime.replica.settings import Options, Settings
+from ionian.impl.runtime.testing.ports import reserve_address
 from tests.impl.runtime.clusters import PATIENCE
 from tests.impl.runtime.test_planted import BUGS
 

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-import spec.language
+import ionian.spec.language
 from ionian import check
 from ionian.cli.main import run
-from model_check.behaviour.specs import find_protocol
-from spec.language import Scope
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Scope
 
 DOCUMENT = Path(__file__).parents[2] / "docs" / "write-a-spec.md"
 WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
@@ -74,7 +74,7 @@ def test_the_finished_spec_holds_for_four_nodes_and_reaches_its_witness(tmp_path
 
 
 def test_the_reference_names_everything_that_a_spec_imports() -> None:
-    names = set(spec.language.__all__) - {
+    names = set(ionian.spec.language.__all__) - {
         "IonianError",
         "NotEnabled",
         "ScopeError",

@@ -18,18 +18,18 @@ from random import Random
 from types import ModuleType
 from typing import Any
 
-from impl import multi_paxos, paxos, raft
-from impl.latency.errors import LatencyError
-from impl.latency.topology import parse
-from impl.multi_paxos import Vote
-from impl.paxos import Ballot, Proposal
-from impl.raft import Entries, Snapshot
-from model_check.behaviour import itf
-from model_check.behaviour.input_lines import InputError
-from model_check.behaviour.trace import Origin, Trace
-from model_check.histories import MODELS, read_history
-from spec.consensus import Consensus
-from spec.language import IonianError, Scope
+from ionian.impl import multi_paxos, paxos, raft
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.topology import parse
+from ionian.impl.multi_paxos import Vote
+from ionian.impl.paxos import Ballot, Proposal
+from ionian.impl.raft import Entries, Snapshot
+from ionian.model_check.histories import MODELS, read_history
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.language import IonianError, Scope
 
 
 def history(format_name: str, model: str) -> Callable[[bytes], None]:

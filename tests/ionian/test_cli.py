@@ -15,9 +15,9 @@ import pytest
 from terminal import interrupted
 
 from ionian.cli.main import COMMANDS, run
-from model_check.behaviour.cache_folder import cache_root
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from model_check.behaviour.trace import spec_reference
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.model_check.shared.process.cache_folder import cache_root
+from ionian.model_check.shared.running.trace import spec_reference
 
 BROKEN = [
     "paxos",
@@ -37,7 +37,7 @@ WALKS = ["simulate", *BROKEN[:-1], "--seed", "1", "--walks", "300", "--steps", "
 SMALL = ["paxos", "--acceptors", "2", "--ballots", "1", "--values", "1", "--engine", "interpreter"]
 
 TOGGLE = '''
-from spec.language import Protocol, Scope, Sort, Map, action, invariant, constraint
+from ionian.spec.language import Protocol, Scope, Sort, Map, action, invariant, constraint
 
 class Switch(Sort):
     """A switch."""
@@ -618,7 +618,7 @@ def test_input_for_another_command_names_that_command(
 def test_an_exception_in_an_edited_implementation_is_one_message(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.delattr("impl.raft.state.State.send_after_write")
+    monkeypatch.delattr("ionian.impl.raft.state.State.send_after_write")
     refused(capsys, ["latency"], "impl/raft/", "AttributeError")
 
 

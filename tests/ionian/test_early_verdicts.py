@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from impl.raft.state import State
 from ionian.cli.main import run
-from model_check.behaviour import progress
+from ionian.impl.raft.state import State
+from ionian.model_check.shared.process import progress
 
 ETCD = Path(__file__).parents[1] / "data" / "etcd"
 WRONG_TRACE = ETCD / "bad-leader-minority-line108.ndjson.gz"
@@ -31,7 +31,7 @@ class Lamp(Protocol):
     def dark(self) -> bool:
         return not self.on
 """
-EXPLAINING = "model_check.behaviour.explain:narrow"
+EXPLAINING = "ionian.model_check.shared.explaining.explain:narrow"
 
 
 @pytest.fixture
@@ -66,7 +66,7 @@ def before(monkeypatch, capsys):
         (EXPLAINING, "simulate --engine interpreter"),
         (EXPLAINING, "bmc --depth 1"),
         ("ionian.cli.output:write_counterexample", "check --engine interpreter --html run.html"),
-        ("model_check.infer.refuting:_shortened", "prove --suggest"),
+        ("ionian.model_check.infer.refuting:_shortened", "prove --suggest"),
     ],
 )
 def test_a_spec(before, slow, words, tmp_path, monkeypatch):
@@ -81,8 +81,8 @@ def test_a_spec(before, slow, words, tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("slow", "options"),
     [
-        ("model_check.traces.validate:monitor_events", []),
-        ("model_check.traces.etcd.checker:take_as_given", ["--continue"]),
+        ("ionian.model_check.traces.validate:monitor_events", []),
+        ("ionian.model_check.traces.etcd.checker:take_as_given", ["--continue"]),
     ],
 )
 def test_a_trace_of_etcd(before, slow, options):
@@ -93,7 +93,7 @@ def test_a_trace_of_etcd(before, slow, options):
 def test_the_page_of_a_valid_trace(before, tmp_path):
     path = ETCD / "crash-1.ndjson.gz"
     command = ["trace", "validate", path, "--html", tmp_path / "run.html"]
-    status, early, _ = before("model_check.traces.etcd.checker:behaviour", command)
+    status, early, _ = before("ionian.model_check.traces.etcd.checker:behaviour", command)
     assert (status, early) == (0, f"VALID  {path}; the report follows")
 
 
@@ -104,7 +104,7 @@ def test_a_trace_that_is_checked_to_its_end(before, tmp_path):
     wrong = next(line for line in lines[30:] if line.get("event") == "receive")
     wrong["commit_index"] = wrong["last_log_index"] + 1
     path.write_text("".join(f"{json.dumps(line)}\n" for line in lines))
-    slow = "model_check.traces.ionian.checker:take_as_given"
+    slow = "ionian.model_check.traces.ionian.checker:take_as_given"
     status, early, _ = before(slow, ["trace", "validate", path, "--continue"])
     assert (status, early) == (1, f"INVALID  {path}; the report follows")
 
@@ -112,5 +112,5 @@ def test_a_trace_that_is_checked_to_its_end(before, tmp_path):
 def test_an_implementation(before, monkeypatch):
     monkeypatch.setattr(State, "send_after_write", State.send)
     command = ["refine", "impl", "raft", "--seed", "0"]
-    status, early, _ = before("conformance.campaign:shorten", command)
+    status, early, _ = before("ionian.conformance.campaign:shorten", command)
     assert (status, early) == (1, "DIVERGES  impl/raft (seed 0); the report follows")

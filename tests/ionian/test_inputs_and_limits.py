@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from impl.latency.topology import parse
 from ionian import IonianError, Scope, assert_holds, check, simulate
 from ionian.cli.main import run
-from model_check.bounded.circuit import z3_limit
-from model_check.explore import interpreter, time_limit
-from spec.consensus import Consensus
-from spec.paxos import Paxos
-from tests.model_check.behaviour.inputs.samples import STORED
+from ionian.impl.latency.topology import parse
+from ionian.model_check.bounded.circuit import z3_limit
+from ionian.model_check.explore import interpreter, time_limit
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.paxos import Paxos
+from tests.model_check.shared.inputs.samples import STORED
 
 ROOT = Path(__file__).parents[2]
 SPEC = r'''

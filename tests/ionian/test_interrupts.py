@@ -23,12 +23,12 @@ from typing import Any
 import pytest
 from terminal import ROOT, all_gone
 
-from conformance.campaign import IMPLEMENTATIONS, Campaign
-from impl.raft.state import State
 from ionian import check
 from ionian.cli.main import run
-from model_check.explore.native.searching import explorer
-from spec.consensus import Consensus
+from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.impl.raft.state import State
+from ionian.model_check.explore.native.searching import explorer
+from ionian.spec.abstract.consensus import Consensus
 
 # The command line's work replaced: it interrupts itself where Python discards exceptions, once, and
 # would then go on to its end.
@@ -136,7 +136,7 @@ def test_the_solver_s_destructors_lose_no_interrupt() -> None:
 import os, signal, sys
 import z3
 from ionian import __main__ as ionian
-from model_check.bounded import circuit
+from ionian.model_check.bounded import circuit
 
 destroy, asked = z3.AstRef.__del__, 0
 
@@ -170,7 +170,7 @@ def test_the_solver_leaves_ctrl_c_to_python() -> None:
     """
     program = """
 import itertools, os, signal, threading
-from model_check.bounded.circuit import Circuit, Solver
+from ionian.model_check.bounded.circuit import Circuit, Solver
 
 circuit, pigeons, holes = Circuit(), 13, 12
 sits = [[circuit.variable() for _ in range(holes)] for _ in range(pigeons)]
@@ -197,7 +197,7 @@ def test_an_interrupt_while_a_prover_starts_is_raised_after_the_start() -> None:
     program = """
 import signal
 from concurrent.futures import ThreadPoolExecutor
-from model_check.behaviour.workers import interrupts_held
+from ionian.model_check.shared.process.workers import interrupts_held
 
 stops = signal.SIGINT, signal.SIGTERM
 signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -221,7 +221,7 @@ for send in signal.raise_signal, lambda number: other.submit(signal.raise_signal
 IN_A_BATCH = """
 import sys
 from ionian import __main__ as ionian
-from model_check.behaviour import progress
+from ionian.model_check.shared import progress
 
 progress.BETWEEN = 0.5
 ionian.main()
@@ -419,7 +419,7 @@ def test_a_failure_is_reported_though_its_run_is_not_yet_the_shortest(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(State, "send_after_write", State.send)
-    monkeypatch.setattr("conformance.campaign.shorten", interrupted_at_call(1, print))
+    monkeypatch.setattr("ionian.conformance.campaign.shorten", interrupted_at_call(1, print))
     campaign = Campaign(IMPLEMENTATIONS["raft"], 3)
     campaign.go(range(100))
     assert (campaign.verdict, campaign.stopped) == ("diverges", "interrupted")

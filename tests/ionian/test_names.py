@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 
 import ionian
-import spec.language
+import ionian.spec.language
 
 ROOT = Path(__file__).parents[2]
 
 
 def test_every_public_name_is_there() -> None:
-    assert set(spec.language.__all__) < set(ionian.__all__)
+    assert set(ionian.spec.language.__all__) < set(ionian.__all__)
     assert all(getattr(ionian, name) is not None for name in ionian.__all__)
 
 
@@ -35,7 +35,7 @@ def test_an_unknown_name_is_an_attribute_error() -> None:
 def test_a_package_of_the_users_named_spec_is_named(
     tmp_path: Path, program: list[str], status: int
 ) -> None:
-    """Python would say that `spec.language` does not exist, which helps nobody."""
+    """Python would say that `ionian.spec.language` does not exist, which helps nobody."""
     (tmp_path / "spec").mkdir()
     (tmp_path / "spec" / "__init__.py").touch()
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join([str(tmp_path), str(ROOT)])}

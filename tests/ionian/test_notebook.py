@@ -22,12 +22,12 @@ from ionian import (
     require,
     simulate,
 )
-from model_check.behaviour.specs import find_protocol
-from model_check.histories import MODELS, check_history, read_history
-from model_check.traces.validate import check_trace
-from spec.consensus import Consensus
-from spec.paxos import Paxos
-from spec.voting import Voting
+from ionian.model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.traces.validate import check_trace
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.paxos import Paxos
 from tests.docs.pages import DOCS, section
 
 

@@ -14,12 +14,12 @@ from spec_files import load
 
 from ionian import check
 from ionian.cli.main import run
+from ionian.model_check.explore.refine import refine
 from ionian.report.page import write_page
-from model_check.explore.refine import refine
-from spec.consensus import Consensus
-from spec.language import Scope
-from spec.paxos import Paxos
-from spec.voting import Voting
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
 
 SMALL_PAXOS = Scope(acceptor=2, ballot=2, value=2)
 BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
@@ -28,7 +28,7 @@ BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
 JOBS = '''
 from enum import Enum
 
-from spec.language import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, \
+from ionian.spec.language import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, \
 require
 
 

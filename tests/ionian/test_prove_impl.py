@@ -14,14 +14,14 @@ from pathlib import Path
 
 import pytest
 
-import impl.paxos
 import ionian
-from conformance.code_proofs import prove_code, repeat
+import ionian.impl.paxos
 from ionian.cli.main import run
+from ionian.conformance.code_proofs import prove_code, repeat
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.report.code_proof import CodeProofResult, bars, line_ranges
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.proving.obligations import Settings
-from spec.language.live.bytecode import refuse_stale_bytecode
+from ionian.spec.language.live.bytecode import refuse_stale_bytecode
 
 ROOT = Path(__file__).parents[2]
 
@@ -205,8 +205,8 @@ def test_lines_are_listed_as_ranges():
 
 
 def test_reading_a_spec_does_not_count_as_a_change_of_the_code(monkeypatch):
-    monkeypatch.delattr(impl.paxos, "__compared__", raising=False)
-    before = Program("impl.paxos").outline
-    refuse_stale_bytecode(vars(impl.paxos))
-    assert "__compared__" in vars(impl.paxos)
-    assert Program("impl.paxos").outline == before
+    monkeypatch.delattr(ionian.impl.paxos, "__compared__", raising=False)
+    before = Program("ionian.impl.paxos").outline
+    refuse_stale_bytecode(vars(ionian.impl.paxos))
+    assert "__compared__" in vars(ionian.impl.paxos)
+    assert Program("ionian.impl.paxos").outline == before

@@ -23,9 +23,9 @@ from ionian import (
     prove,
     require,
 )
-from model_check.prove import formulas, processes
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Limits
+from ionian.model_check.prove import formulas, processes
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Limits
 from tests.docs.test_references import API, table
 
 

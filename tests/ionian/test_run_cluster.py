@@ -7,11 +7,11 @@ import re
 
 import pytest
 
-from impl.raft import Raft, membership, reads
-from impl.raft.log import Log
-from impl.simulation.clients import Clients
-from impl.simulation.simulation import Simulation
 from ionian.cli.main import run
+from ionian.impl.raft import Raft, membership, reads
+from ionian.impl.raft.log import Log
+from ionian.impl.simulation.clients import Clients
+from ionian.impl.simulation.simulation import Simulation
 
 
 @pytest.fixture(autouse=True)

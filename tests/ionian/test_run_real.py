@@ -7,8 +7,8 @@ import tempfile
 import psutil
 import pytest
 
-from impl.runtime.testing import processes
 from ionian.cli.main import run
+from ionian.impl.runtime.testing import processes
 
 
 @pytest.fixture
@@ -54,7 +54,7 @@ BUGS = {
         "right = Store.evaluate; Store.evaluate = lambda *a: "
         "(right(*a)[0], -1 if a[1] == 'read' else right(*a)[1])"
     ),
-    "INVALID": "from impl.runtime.disk import log; right = log._change; "
+    "INVALID": "from ionian.impl.runtime.disk import log; right = log._change; "
     "log._change = lambda w: right(log.HardState(w.current_term) if type(w) is "
     "log.HardState else w)",
     "ended by itself": "Store.apply = lambda *_: bytes(1 << 60)",
@@ -64,7 +64,9 @@ BUGS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("finding", BUGS)
 def test_a_bug_is_found(real, monkeypatch, capsys, finding):
-    program = f"from impl.runtime.testing.member import *; {BUGS[finding]}; asyncio.run(main())"
+    program = (
+        f"from ionian.impl.runtime.testing.member import *; {BUGS[finding]}; asyncio.run(main())"
+    )
     monkeypatch.setattr(processes, "PROGRAM", (sys.executable, "-c", program))
     status, _ = real("--nodes", "1", "--faults", "crash")
     assert status == 1

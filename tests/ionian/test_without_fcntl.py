@@ -6,8 +6,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from impl.runtime.testing.ports import reserve_address
 from ionian import BlockingReplica
+from ionian.impl.runtime.testing.ports import reserve_address
 from ionian.objects import Dict, Objects
 
 pytestmark = pytest.mark.slow
@@ -25,7 +25,7 @@ from ionian.cli.main import run
 print([run(command.split()) for command in sys.argv[1:]])
 """
 LIBRARY = """
-import ionian, conformance.raft.storage
+import ionian, ionian.conformance.raft.storage
 from ionian.objects import Dict, Lock, Objects
 
 class Counter:

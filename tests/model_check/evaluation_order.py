@@ -142,7 +142,7 @@ _HEAD = '''"""One action for each order of two parts that fail, each in its own 
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Map, Option, Ordered, Position, Protocol, Scope, Seq, Set, Sort, action, first, is_majority, \
 is_quorum, record, require, subsets
 )

@@ -4,7 +4,7 @@ quantifiers.
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,

@@ -7,7 +7,7 @@ from __future__ import annotations
 import random
 
 HEAD = '''
-from spec.language import Map, Option, Ordered, Protocol, Set, Sort, action, record, require
+from ionian.spec.language import Map, Option, Ordered, Protocol, Set, Sort, action, record, require
 
 
 class Node(Sort):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Protocol, Scope, Sort, action, leads_to, require
+from ionian.spec.language import Map, Option, Protocol, Scope, Sort, action, leads_to, require
 
 
 class Client(Sort):

@@ -18,18 +18,18 @@ from agreement import folded_step, of_interpreter
 from run_agreement import agree_on
 
 from ionian.cli.main import run
-from model_check.behaviour.run import Run
-from model_check.bounded.steps import Encoder
-from model_check.explore import native
-from model_check.tla import export
-from spec.language import Protocol, ir
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.explore import native
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.tla import export
+from ionian.spec.language import Protocol, ir
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from tests.model_check import evaluation_order
 
 SILENT = '''"""x climbs, y stays at 0."""
 
-from spec.language import Ordered, Protocol, Scope, action, invariant, require
+from ionian.spec.language import Ordered, Protocol, Scope, action, invariant, require
 
 class Level(Ordered):
     """A level."""

@@ -15,13 +15,13 @@ import tempfile
 from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 
-from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.history import unread_history, without_history
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.refine import mapping_to
-from model_check.tla import abstract_module, export
-from spec.language import Protocol, Scope, ir
-from spec.quorums import explicit
+from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.model_check.shared.running.history import unread_history, without_history
+from ionian.model_check.tla import abstract_module, export
+from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.quorums import explicit
 
 JAR = "TLA2TOOLS_JAR"
 MANIFEST = Path(__file__).with_name("tlc_counts.json")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     History,
     Map,
     Option,

@@ -1,9 +1,9 @@
 """The properties that a run of given steps violates."""
 
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.run import Run
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import violation
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import violation
 
 
 def violations(run: Run, mark: int) -> list[Explanation]:

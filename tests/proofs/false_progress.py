@@ -1,13 +1,13 @@
 """Protocols and wishes for which a theorem of progress is false."""
 
 from ionian import Protocol, Quorum, Set, action, eventually, require, stage
-from proofs.progress.paxos import PaxosProgress
-from proofs.progress.raft import RaftProgress
-from spec.consensus import Value
-from spec.paxos import Accept, Prepare
-from spec.raft import AppendReply, Node, RequestVote, Role
-from spec.replicated_log import Index, Term
-from spec.voting import Acceptor, Ballot
+from ionian.proofs.paxos.progress import PaxosProgress
+from ionian.proofs.raft.progress.proof import RaftProgress
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.paxos import Accept, Prepare
+from ionian.spec.raft import AppendReply, Node, RequestVote, Role
 
 
 class Mute(PaxosProgress, variant=True):

@@ -6,15 +6,15 @@ import pytest
 
 from ionian import Scope
 from ionian.cli.main import run
-from model_check.study.stories import take
-from proofs.inherited import dominoes_along
-from proofs.rules import runs
-from spec.raft import Raft
+from ionian.model_check.study.stories import take
+from ionian.shipped_proofs.inherited import dominoes_along
+from ionian.shipped_proofs.rules import runs
+from ionian.spec.raft import Raft
 from tests.proofs.test_why import OWN
 
 HASTY = """
 from ionian import Set
-from spec.raft import Node, Raft
+from ionian.spec.raft import Node, Raft
 
 
 class Hasty(Raft, variant=True):

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import pytest
 
-from proofs import OF_THE_PAPERS, shipped_proof
-from proofs.examples import examples
-from proofs.paxos import PaxosProof
-from spec.language import IonianError, Protocol, lemma
+from ionian.proofs import OF_THE_PAPERS, shipped_proof
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.shipped_proofs.examples import examples
+from ionian.spec.language import IonianError, Protocol, lemma
 
 
 @pytest.mark.parametrize(

@@ -3,18 +3,20 @@
 import pytest
 
 from ionian import prove
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.cross_check import small_scopes
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import Obligation
-from model_check.prove.provable import check_provable
-from model_check.prove.result import replaced_members
-from proofs import SHIPPED, shipped_proof
-from proofs.inherited import shipped_base, with_inherited
-from spec.language import SpecError
-from spec.paxos import Paxos
+from ionian.model_check.explore.cross_check import small_scopes
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.result import replaced_members
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.proofs import SHIPPED, shipped_proof
+from ionian.shipped_proofs.inherited import shipped_base, with_inherited
+from ionian.spec.language import SpecError
+from ionian.spec.paxos import Paxos
 
-PAXOS = "from ionian import *\nfrom spec.paxos import *\n\nclass Mine(Paxos, variant=True):\n"
+PAXOS = (
+    "from ionian import *\nfrom ionian.spec.paxos import *\n\nclass Mine(Paxos, variant=True):\n"
+)
 RAFT = PAXOS.replace("paxos", "raft").replace("Paxos", "Raft")
 FORGETS_PROMISE = """
     def phase_2b(self, a: Acceptor, m: Accept) -> None:
@@ -46,14 +48,18 @@ def test_each_shipped_proof_fits_a_subclass(name, load_spec):
 
 
 def test_an_optional_part_takes_its_lemmas_along(load_spec):
-    spec = load_spec("from spec.multi_paxos import *\n\nclass Mine(MultiPaxos):\n    pass\n").Mine
+    spec = load_spec(
+        "from ionian.spec.paxos_family.multi_paxos import *\n\nclass Mine(MultiPaxos):\n    pass\n"
+    ).Mine
     joined = with_inherited(lambda: spec)
     check_provable(joined)
     assert set() < set(lemmas_of(joined)) < set(lemmas_of(shipped_proof("multi-paxos")))
 
 
 def test_a_shipped_spec_and_a_subclass_of_its_proof_inherit_nothing(load_spec):
-    mine = load_spec("from proofs.paxos import *\n\nclass Mine(PaxosProof):\n    pass\n").Mine
+    mine = load_spec(
+        "from ionian.proofs.paxos.proof import *\n\nclass Mine(PaxosProof):\n    pass\n"
+    ).Mine
     assert (shipped_base(Paxos), shipped_base(mine)) == (None, None)
 
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 import pytest
 
 from ionian import check, simulate
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.language import Protocol, Scope, State
-from spec.raft import Raft
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import Protocol, Scope, State
+from ionian.spec.raft import Raft
 
 
 def test_the_lemmas_of_paxos_hold_in_every_reachable_state() -> None:

@@ -8,18 +8,19 @@ import pytest
 
 from ionian import Scope
 from ionian.cli.main import run
-from model_check.behaviour.trace import Origin, Trace
-from model_check.progress.playing import play
-from model_check.progress.queries import Queries
-from model_check.progress.reading import theorems_of
-from model_check.progress.rule import claims_of
-from model_check.progress.runs import instances
-from model_check.progress.solving import ClaimProver
-from model_check.prove.prover import Limits
-from proofs.progress import SHIPPED, find_progress, record
-from proofs.second_solver import PAGE
-from spec.pre_vote import RaftWithPreVote
-from spec.raft import Raft
+from ionian.generate import progress_ledger as record
+from ionian.generate.second_solver import PAGE
+from ionian.model_check.progress.playing import play
+from ionian.model_check.progress.queries import Queries
+from ionian.model_check.progress.reading import theorems_of
+from ionian.model_check.progress.rule import claims_of
+from ionian.model_check.progress.runs import instances
+from ionian.model_check.progress.solving import ClaimProver
+from ionian.model_check.prove.prover import Limits
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.shipped_proofs.progress import SHIPPED, find_progress
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
 RAFT = Scope(node=3, term=4, index=3, value=1)
 SMALLER = {

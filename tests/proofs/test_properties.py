@@ -8,21 +8,24 @@ import networkx as nx
 import pytest
 import z3
 
-from model_check.behaviour.verdict import violation
-from model_check.bounded.circuit import Solver
-from model_check.prove.graph import proof_graph
-from model_check.study.stories import run_of, take
-from proofs import shipped_proof
-from proofs.properties import BY_SPEC, names_of, paxos, raft, raft_stories
-from proofs.properties.cards import property_cards
-from proofs.rules import runs
-from proofs.rules.card import card, rule_names
-from proofs.study import supports
-from spec.language import ir
-from spec.language.values import rule_id
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.rules import rules_of
+from ionian.generate.lemma_pages import supports
+from ionian.model_check.bounded.circuit import Solver
+from ionian.model_check.prove.graph import proof_graph
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.study.stories import run_of, take
+from ionian.proofs import shipped_proof
+from ionian.proofs.paxos.properties import arguments as paxos
+from ionian.proofs.raft.properties import arguments as raft
+from ionian.proofs.raft.properties import stories as raft_stories
+from ionian.shipped_proofs.properties import BY_SPEC, names_of
+from ionian.shipped_proofs.property_cards import property_cards
+from ionian.shipped_proofs.rules import runs
+from ionian.shipped_proofs.rules.card import card, rule_names
+from ionian.spec.language import ir
+from ionian.spec.language.values import rule_id
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
+from ionian.spec.rules import rules_of
 from tests.proofs.test_rule_cards import needs_of, printed
 from tests.proofs.test_why import OWN, says
 
@@ -134,7 +137,9 @@ def test_the_marks_lead_to_the_code(spec, record):
 @each_record
 @pytest.mark.usefixtures("no_solver")
 def test_why_prints_the_record(spec, record, capsys, monkeypatch):
-    monkeypatch.setattr("proofs.properties.cards.code_of", lambda *_: [])  # bears any refactor
+    monkeypatch.setattr(
+        "ionian.shipped_proofs.property_cards.code_of", lambda *_: []
+    )  # bears any refactor
     text = printed(capsys, monkeypatch, spec, "--why", record.title)
     assert text.startswith(f"{record.title} ({record.paper}; spec/{spec}.py:")
     assert max(map(len, text.splitlines())) <= 80

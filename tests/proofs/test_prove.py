@@ -14,15 +14,15 @@ import z3
 
 from ionian import simulate
 from ionian.cli.main import run
-from model_check.prove.finite_models import SmallClusters
-from model_check.prove.ledger import read_ledger, redundant, users_of
-from model_check.prove.obligations import Obligation, Query, obligations_of
-from model_check.prove.proof import prove
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.selection import Selection
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.language import Protocol, Scope, ir, lemma
+from ionian.model_check.prove.finite_models import SmallClusters
+from ionian.model_check.prove.ledger import read_ledger, redundant, users_of
+from ionian.model_check.prove.obligations import Obligation, Query, obligations_of
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.selection import Selection
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import Protocol, Scope, ir, lemma
 
 
 def proved(*arguments: str, tmp_path: Path, jobs: int = 1) -> tuple[int, dict]:
@@ -80,9 +80,9 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
     """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas
     is passed over.
     """
-    bad = Path("proofs/paxos.ledger.json")
+    bad = Path("proofs/_records/paxos.ledger.json")
     entries = json.loads(bad.read_text())["obligations"]
-    (tmp_path / "copy.py").write_text(Path("proofs/paxos.py").read_text())
+    (tmp_path / "copy.py").write_text(Path("proofs/paxos/proof.py").read_text())
     wrong = [
         {
             **e,
@@ -106,7 +106,7 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
 
 
 def test_a_damaged_ledger_is_named(tmp_path, capsys) -> None:
-    (tmp_path / "copy.py").write_text(Path("proofs/paxos.py").read_text())
+    (tmp_path / "copy.py").write_text(Path("proofs/paxos/proof.py").read_text())
     (tmp_path / "copy.ledger.json").write_text(
         '{"protocol": "PaxosProof", "obligations": [{"action"'
     )
@@ -298,7 +298,7 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(
     old: str, new: str, message: str, tmp_path, capsys
 ) -> None:
     path = tmp_path / "copy.py"
-    path.write_text(Path("proofs/paxos.py").read_text().replace(old, new))
+    path.write_text(Path("proofs/paxos/proof.py").read_text().replace(old, new))
     assert run(["prove", f"{path}:PaxosProof"]) == 2
     error = capsys.readouterr().err
     assert message in error
@@ -324,7 +324,7 @@ def test_a_lemma_that_is_no_predicate_is_named_with_its_place(
     lemma_says: str, message: str, command: list[str], tmp_path, capsys
 ) -> None:
     path, lemma_said = tmp_path / "copy.py", "self.was_cast(a, self.max_vote[a]) for a in Acceptor"
-    text = Path("proofs/paxos.py").read_text()
+    text = Path("proofs/paxos/proof.py").read_text()
     assert text.count(lemma_said) == 1
     line = text[: text.index(lemma_said)].count("\n") + 1
     path.write_text(text.replace(lemma_said, f"{lemma_says} for a in Acceptor"))
@@ -565,7 +565,7 @@ def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
 
 
 def test_the_proof_of_the_code_uses_the_remaining_lemma() -> None:
-    from conformance.paxos.proof.obligations import OF_KNOWN_MESSAGES
+    from ionian.proofs.code.paxos.obligations import OF_KNOWN_MESSAGES
 
     assert FOR_THE_CODE in OF_KNOWN_MESSAGES
 

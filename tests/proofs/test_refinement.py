@@ -11,16 +11,16 @@ import pytest
 import z3
 
 from ionian.cli.main import run
-from model_check.explore.check import check
-from model_check.explore.interpreter import RefinementMapping
-from model_check.prove.finite_models import SmallClusters
-from model_check.prove.obligations import INITIATION, Encoding, Obligation
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from proofs.voting import VotingProof
-from spec.consensus import Consensus, Value
-from spec.language import Map, Protocol, Scope, Set, SpecError, refines
-from spec.voting import Acceptor, Vote, Voting
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.prove.finite_models import SmallClusters
+from ionian.model_check.prove.obligations import INITIATION, Encoding, Obligation
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.paxos.voting.proof import VotingProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.consensus import Consensus, Value
+from ionian.spec.abstract.voting import Acceptor, Vote, Voting
+from ionian.spec.language import Map, Protocol, Scope, Set, SpecError, refines
 
 SUPPORTS: dict[Obligation, tuple[str, ...]] = {
     Obligation("phase_2b", "voting"): (
@@ -279,8 +279,8 @@ def test_the_command_shows_what_becomes_of_the_abstract_state(
 
 
 WITHOUT_VALUES = """
-from spec.consensus import Consensus
-from spec.language import Protocol, Scope, Set, Sort, action, refines
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.language import Protocol, Scope, Set, Sort, action, refines
 
 class Node(Sort):
     \"\"\"A process.\"\"\"

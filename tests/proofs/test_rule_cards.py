@@ -7,13 +7,14 @@ from functools import cache
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.specs import find_protocol
-from model_check.prove.needs import Needs
-from proofs import shipped_proof
-from proofs.rules import pages, runs
-from proofs.rules.card import card, cards
-from proofs.rules.excerpts import ROOT
-from proofs.study import HERE
+from ionian.generate import rule_pages as pages
+from ionian.generate.lemma_pages import HERE
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.proofs import shipped_proof
+from ionian.shipped_proofs.rules import runs
+from ionian.shipped_proofs.rules.card import card, cards
+from ionian.shipped_proofs.rules.excerpts import ROOT
 from tests.proofs.test_why import OWN
 
 CLAMP = "clamp the leader's commit index"
@@ -40,7 +41,7 @@ def test_each_rule_has_a_stored_run():
 @pytest.mark.parametrize("name", pages.PAGES)
 def test_a_page_is_up_to_date(name):
     is_current = pages.page(name) == (HERE / pages.file_of(name)).read_text(encoding="utf-8")
-    assert is_current, "run: python -m proofs.study"
+    assert is_current, "run: python -m ionian.generate.lemma_pages"
 
 
 @pytest.mark.long

@@ -7,14 +7,14 @@ from itertools import islice
 import pytest
 import z3
 
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Limits, Prover
-from proofs import second_solver
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from proofs.second_solver import STRATEGIES, ask, opinions, script
-from proofs.study import supports
-from proofs.voting import VotingProof
+from ionian.generate import second_solver
+from ionian.generate.lemma_pages import supports
+from ionian.generate.second_solver import STRATEGIES, ask, opinions, script
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.paxos.voting.proof import VotingProof
+from ionian.proofs.raft.proof import RaftProof
 
 
 def read_back(text: str) -> z3.CheckSatResult:

@@ -14,12 +14,12 @@ from xml.etree import ElementTree
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.wording import summary_of
-from model_check.prove.needs import Needs
-from proofs import SHIPPED, shipped_proof
-from proofs.catalogue import anchor, formula
-from proofs.study import PICTURE, PROOFS, README, guide, page, page_of, picture
-from spec.language import ir
+from ionian.generate.lemma_pages import PICTURE, PROOFS, README, guide, page, page_of, picture
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.proofs import SHIPPED, shipped_proof
+from ionian.shipped_proofs.catalogue import anchor, formula
+from ionian.spec.language import ir
 
 TEXT = README.read_text(encoding="utf-8")
 
@@ -61,7 +61,7 @@ def needs_of(name):
 def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     text = page_of(name).read_text(encoding="utf-8")
     is_current = page(name) == text
-    assert is_current, "run: python -m proofs.study"
+    assert is_current, "run: python -m ionian.generate.lemma_pages"
     assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
         needs_of(name).stated
     )
@@ -71,7 +71,7 @@ def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
 def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     text = PICTURE.read_text(encoding="utf-8")
     is_current = picture() == text
-    assert is_current, "run: python -m proofs.study"
+    assert is_current, "run: python -m ionian.generate.lemma_pages"
     links = {
         a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")
     }
@@ -82,7 +82,7 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
 @pytest.mark.slow
 def test_the_sections_of_the_properties_are_up_to_date() -> None:
     is_current = guide() == TEXT
-    assert is_current, "run: python -m proofs.study"
+    assert is_current, "run: python -m ionian.generate.lemma_pages"
 
 
 def test_the_argument_names_every_rule() -> None:

@@ -11,15 +11,16 @@ import pytest
 import z3
 
 from ionian.cli.main import run
-from model_check.prove.needs import Needs
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.switched_off import provable_part
-from model_check.prove.third_node import voters_in, with_third_node
-from model_check.prove.why import is_complete, why
-from model_check.prove.wrong_steps import Question, own_steps
-from proofs import SHIPPED, ledger, shipped_proof
-from proofs.paxos import PaxosProof
+from ionian.generate import ledger
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.prove.third_node import voters_in, with_third_node
+from ionian.model_check.prove.why import is_complete, why
+from ionian.model_check.prove.wrong_steps import Question, own_steps
+from ionian.proofs import SHIPPED, shipped_proof
+from ionian.proofs.paxos.proof import PaxosProof
 
 OWN = '''
 from ionian import Protocol, Set, Sort, action, invariant, lemma, require
@@ -103,7 +104,9 @@ def test_the_explanation_stays_on_the_screen(capsys, monkeypatch):
     assert run(["prove", "paxos", "--why", "proposals_are_safe"]) == 0
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) > 23
-    assert any(line.startswith("proposals_are_safe  (proofs/paxos.py:") for line in lines[-23:])
+    assert any(
+        line.startswith("proposals_are_safe  (proofs/paxos/proof.py:") for line in lines[-23:]
+    )
 
 
 def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
@@ -133,7 +136,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert provable_part(lambda: needs.protocol) is needs.protocol, "--why relies on this"
-    assert is_complete(needs), f"run: python -m proofs.ledger {name} --only-steps"
+    assert is_complete(needs), f"run: python -m ionian.generate.ledger {name} --only-steps"
     needed = [
         lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
     ]
@@ -263,7 +266,7 @@ def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_pat
     def nobody_votes(self) -> bool:
         return all(w.ballot != w.ballot for w in self.votes)
 """
-    (tmp_path / "copy.py").write_text(Path("proofs/voting.py").read_text() + further)
+    (tmp_path / "copy.py").write_text(Path("proofs/paxos/voting/proof.py").read_text() + further)
     text = says(capsys, f"{tmp_path}/copy.py:VotingProof", "--why", "stability", status=3)
     assert "may lack lemmas: vote_for/nobody_votes" in text
 

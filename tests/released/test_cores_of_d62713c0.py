@@ -5,9 +5,9 @@ from importlib import import_module
 
 import pytest
 
-from conformance.against.loading import Copy
-from conformance.against.outputs import fields_of
-from impl.host import CommandLog
+from ionian.conformance.against.loading import Copy
+from ionian.conformance.against.outputs import fields_of
+from ionian.impl.host import CommandLog
 from tests.released.surface import STORED
 
 
@@ -35,7 +35,7 @@ class Mixed:
     def __init__(self, protocol, old, upgraded, **settings):
         self.modules = {n: import_module if n in upgraded else old for n in (1, 2, 3, 4)}
         self.hosts = {
-            n: module("impl.simulation.cluster")
+            n: module("ionian.impl.simulation.cluster")
             .Cluster(protocol, 4, settings)
             .hosts(0, CommandLog)[n]
             for n, module in self.modules.items()

@@ -9,8 +9,8 @@ import pytest
 from ionian import IonianError, assert_holds, check
 from ionian.cli.common import read_trace
 from ionian.cli.main import run
-from model_check.behaviour.specs import find_protocol
-from model_check.prove import ledger
+from ionian.model_check.prove import ledger
+from ionian.model_check.shared.loading.specs import find_protocol
 from tests.released.surface import STORED
 
 
@@ -46,7 +46,7 @@ def test_a_trace_a_history_and_a_topology(capsys):
 
 
 def test_a_ledger_gives_all_its_hints_under_the_present_names(tmp_path, monkeypatch):
-    from proofs.raft import RaftProof
+    from ionian.proofs.raft.proof import RaftProof
 
     file = unpacked("raft.ledger.json.gz", tmp_path)
     monkeypatch.setattr(ledger, "ledger_of", lambda _: file)

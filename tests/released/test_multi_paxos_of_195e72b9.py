@@ -9,9 +9,9 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.spec_digest import spec_digest
-from spec.multi_paxos import MultiPaxos
+from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.released.surface import STORED
 
 FILES = STORED.with_name("195e72b9")

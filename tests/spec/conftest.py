@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from spec.language import Protocol, State
+from ionian.spec.language import Protocol, State
 
 
 @dataclass(frozen=True)

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from spec.language import ScopeError
-from spec.quorums import explicit, majorities, symmetric, weighted
+from ionian.spec.language import ScopeError
+from ionian.spec.quorums import explicit, majorities, symmetric, weighted
 
 
 def intersecting(quorums: tuple[frozenset[int], ...]) -> bool:

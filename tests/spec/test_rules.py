@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from model_check.behaviour.specs import find_protocol
-from proofs import shipped_proof
-from spec.raft import Raft
-from spec.rules import BY_SPEC, is_shipped, raft, rules_of
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.proofs import shipped_proof
+from ionian.spec.raft import Raft
+from ionian.spec.rules import BY_SPEC, is_shipped, raft, rules_of
 
 ALL = [rule for rules in BY_SPEC.values() for rule in rules]
 

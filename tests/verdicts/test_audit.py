@@ -5,15 +5,15 @@ import importlib
 import pytest
 
 from ionian import Scope, check
-from model_check.explore.audit.sample import Sample
-from model_check.explore.native.generating import ranges, refinement
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.reduction import messages
-from model_check.explore.reduction.abstract_run import Possibilities, _exceeds, values
-from spec.language import NotEnabled, Protocol
-from spec.paxos import Paxos
+from ionian.model_check.explore.audit.sample import Sample
+from ionian.model_check.explore.native.generating import ranges, refinement
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.reduction import messages
+from ionian.model_check.explore.reduction.abstract_run import Possibilities, _exceeds, values
+from ionian.spec.language import NotEnabled, Protocol
+from ionian.spec.paxos import Paxos
 
 PAXOS = "check paxos --ballots 2 --workers 1"
 
@@ -46,7 +46,7 @@ def miscompile(monkeypatch):
             return source.replace(old, new)
 
         monkeypatch.setattr(Program, "_text", text)
-        monkeypatch.setattr("model_check.explore.check._SECOND_OPINION", 0.0)
+        monkeypatch.setattr("ionian.model_check.explore.check._SECOND_OPINION", 0.0)
 
     return plant
 
@@ -58,7 +58,7 @@ def test_a_number_that_overflows(monkeypatch, caught):
 
 def test_a_wrong_row_of_a_table(monkeypatch, caught):
     monkeypatch.setattr(
-        "model_check.explore.native.generating.expressions.beyond_scope", lambda *_: False
+        "ionian.model_check.explore.native.generating.expressions.beyond_scope", lambda *_: False
     )
     table = Writer.table
     # What lies behind a table is a matter of luck. Here, all bits are set.
@@ -91,7 +91,7 @@ def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
 
 def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught, changed):
     monkeypatch.setattr(
-        "model_check.explore.native.generating.codegen.guard_follows_store", lambda *_: False
+        "ionian.model_check.explore.native.generating.codegen.guard_follows_store", lambda *_: False
     )
     body = "require(self.tries + 1 <= 2)\n        self.tries += 1"
     late = changed(
@@ -141,7 +141,7 @@ def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
         "\n    @action\n    def give_up(self) -> None:\n"
         "        require(len(self.resets) == 0)\n        self.was_reset = True\n",
     )
-    for module in (messages, importlib.import_module("model_check.explore.plan")):
+    for module in (messages, importlib.import_module("ionian.model_check.explore.plan")):
         monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
     caught(f"check {path} --eager --no-cover", 1, "first changes `give_up`")
     caught(f"check {path} --eager", 1, "cannot do `give_up`")

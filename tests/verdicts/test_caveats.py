@@ -3,13 +3,13 @@
 import pytest
 
 from ionian import Scope, assert_holds, check, prove, refine, simulate
-from model_check.behaviour.spec_caveats import spec_caveats
-from model_check.behaviour.specs import find_protocol
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from spec.consensus import Consensus
-from spec.paxos import Paxos
-from spec.voting import Voting
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.paxos import Paxos
 from tests.verdicts.locks import COMMANDS, STUCK, UNGUARDED, method, mixins, step
 
 FUNCTIONS = {

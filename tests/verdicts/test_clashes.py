@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import assert_proved, prove
-from model_check.behaviour.specs import find_protocol
+from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import UNGUARDED, method, mixins, step
 
 GIVES_UP, STEALS = step("timeout", "self.has[n] = False"), step("timeout", "self.has[n] = True")

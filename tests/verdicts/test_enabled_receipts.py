@@ -2,9 +2,9 @@
 
 import pytest
 
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.contract import Options
-from model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import method
 
 LATE = {

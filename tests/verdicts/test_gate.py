@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from ionian import Scope, assert_holds, check
-from model_check.behaviour.gate import Grounds, objection
-from spec.consensus import Consensus
+from ionian.model_check.shared.verdicts.gate import Grounds, objection
+from ionian.spec.abstract.consensus import Consensus
 
 TRUE_INVARIANT = "\n    @invariant\n    def anywhere(self) -> bool:\n        return True\n"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.expressions import Translator
 
 CAPPED = "return int(self.coins) * UNIT <= 9 * UNIT"
 GUARD = "any(m.term == 2 for m in self.sent)"

@@ -3,8 +3,8 @@
 import pytest
 
 from ionian import Scope, ScopeError
-from spec.paxos import Paxos
-from spec.quorums import explicit
+from ionian.spec.paxos import Paxos
+from ionian.spec.quorums import explicit
 from tests.model_check.traces.falsified_traces import write_lines
 
 SUM = "any(self.term[p] + 1 == self.term[n] for p in Node)"

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import assert_holds, assert_proved
-from model_check.behaviour.specs import find_protocol
+from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import (
     ABOVE,
     COMMANDS,

@@ -8,12 +8,12 @@ import time
 import pytest
 
 from ionian import Scope, check, simulate
-from model_check.behaviour import verdict
-from model_check.behaviour.specs import find_protocol
-from model_check.explore import check as checking
-from model_check.explore import time_limit
-from model_check.explore.search_caveats import UNAUDITED
-from spec.consensus import Consensus
+from ionian.model_check.explore import check as checking
+from ionian.model_check.explore import time_limit
+from ionian.model_check.explore.search_caveats import UNAUDITED
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.verdicts import verdict
+from ionian.spec.abstract.consensus import Consensus
 
 FOUR_SETS = {
     "for b in": "for c in subsets(Node) for d in subsets(Node) for b in",
@@ -77,7 +77,7 @@ def test_the_limit_ends_the_audit(monkeypatch):
 
 
 def test_the_limit_ends_an_explanation_and_the_verdict_stays(monkeypatch):
-    monkeypatch.setattr("model_check.behaviour.explain.narrow", for_ever)
+    monkeypatch.setattr("ionian.model_check.shared.explaining.explain.narrow", for_ever)
     result = check(BROKEN, engine="interpreter", max_time=1)
     assert (result.verdict, result.explanation.conjunct) == ("violated", "agreement")
     assert "time limit" in result.warnings[0]
@@ -105,6 +105,6 @@ def test_the_timeout_ends_the_writing_of_a_formula(command, judged, changed):
 
 @pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
 def test_the_timeout_ends_the_search_by_cpython(command, judged, monkeypatch):
-    monkeypatch.setattr("model_check.explore.cross_check._Search.run", for_ever)
+    monkeypatch.setattr("ionian.model_check.explore.cross_check._Search.run", for_ever)
     status, _, caveats = judged(f"{command} lock.py --timeout 0.3")
     assert (status, "stopped: timeout" in caveats) == (3, True)

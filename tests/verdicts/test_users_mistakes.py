@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ionian import IonianError, check
-from spec.consensus import Consensus
+from ionian.spec.abstract.consensus import Consensus
 
 CASES = Path(__file__).parent / "cases"
 

@@ -8,8 +8,8 @@ import pickle
 from contextlib import suppress
 from typing import TypeVar
 
-from conformance.against.digests import digest_of
-from model_check.behaviour.cache_folder import cache_root
+from ionian.conformance.against.digests import digest_of
+from ionian.model_check.shared.process.cache_folder import cache_root
 
 T = TypeVar("T")
 

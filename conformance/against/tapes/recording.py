@@ -7,12 +7,12 @@ import zlib
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from conformance.against.tapes.states import States
-from conformance.against.tapes.tape import Call, Limit, Marks, Script
-from conformance.making.play import Play
-from impl.host import Host
-from impl.host.events import BeginWrite, Deliver, Event, FinishWrite
-from impl.raft import MemoryStorage
+from ionian.conformance.against.tapes.states import States
+from ionian.conformance.against.tapes.tape import Call, Limit, Marks, Script
+from ionian.conformance.scenarios.play import Play
+from ionian.impl.host import Host
+from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite
+from ionian.impl.raft import MemoryStorage
 
 T = TypeVar("T")
 

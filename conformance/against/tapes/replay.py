@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from conformance.against.behaviour import Behaviour
-from conformance.against.tapes.states import States
-from conformance.against.tapes.tape import Call, Limit, Marks, Script
-from conformance.against.twins import snapshot_hidden
-from conformance.making.cluster import hurried
-from conformance.making.limits import limits_restored, set_limit
-from conformance.making.play import Play
-from conformance.making.runs import Runs
-from impl.host.events import Deliver, Event
-from impl.host.host import CommandLog, StateMachine
-from impl.raft import MemoryStorage
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.machines import Sessions
-from impl.simulation.workload import OBJECTS
+from ionian.conformance.against.behaviour import Behaviour
+from ionian.conformance.against.tapes.states import States
+from ionian.conformance.against.tapes.tape import Call, Limit, Marks, Script
+from ionian.conformance.against.twins import snapshot_hidden
+from ionian.conformance.scenarios.cluster import hurried
+from ionian.conformance.scenarios.limits import limits_restored, set_limit
+from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.runs import Runs
+from ionian.impl.host.events import Deliver, Event
+from ionian.impl.host.host import CommandLog, StateMachine
+from ionian.impl.raft import MemoryStorage
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.machines import Sessions
+from ionian.impl.simulation.workload import OBJECTS
 
 
 class Replay:

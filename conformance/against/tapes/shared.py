@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import FunctionType
 
-from conformance.against.digests import digest_of
+from ionian.conformance.against.digests import digest_of
 
 _ATOMS = (int, float, str, bytes, bytearray, range, Enum, type(None))
 _DEEPEST = 6

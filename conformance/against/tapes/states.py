@@ -20,9 +20,9 @@ from random import Random
 from types import FunctionType, MethodType
 from typing import Any, get_origin
 
-from impl.host import Host
-from impl.host.events import Event
-from impl.simulation.workload import OBJECTS
+from ionian.impl.host import Host
+from ionian.impl.host.events import Event
+from ionian.impl.simulation.workload import OBJECTS
 
 _OF_THE_RUN = ("observer", "on_failure", "completed", "answered")
 """The run sets the first two, and may empty the other two."""

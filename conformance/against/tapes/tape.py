@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, TypeAlias
 
-from conformance.making.outcome import Outcome
-from impl.host import Host, MultiPaxosHost, RaftHost
-from impl.host.events import Deliver, Event, FinishWrite
+from ionian.conformance.scenarios.outcome import Outcome
+from ionian.impl.host import Host, MultiPaxosHost, RaftHost
+from ionian.impl.host.events import Deliver, Event, FinishWrite
 
 Marks: TypeAlias = int
 """A set of functions. Each has a byte, at its position in `Digests.parts`."""

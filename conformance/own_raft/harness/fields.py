@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
-from model_check.traces.ionian.lines import MESSAGES
-from spec.language.errors import IonianError
+from ionian.model_check.traces.ionian.lines import MESSAGES
+from ionian.spec.language.errors import IonianError
 
 _KINDS = ("request_vote", "append_entries", "vote_reply", "append_reply")
 _FIX = (

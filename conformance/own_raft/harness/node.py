@@ -14,12 +14,12 @@ from enum import Enum
 from itertools import count
 from typing import Any, ClassVar, NamedTuple, NoReturn
 
-from conformance.own_raft.harness.clock import Clocks
-from conformance.own_raft.harness.fields import as_message, as_reply, fields_of, pairs_of
-from conformance.own_raft.harness.loop import NodeLoop, is_slip
-from conformance.own_raft.node import Disk, Message
-from conformance.own_raft.values import OTHER, described, packed, unpacked
-from spec.language.errors import IonianError
+from ionian.conformance.own_raft.harness.clock import Clocks
+from ionian.conformance.own_raft.harness.fields import as_message, as_reply, fields_of, pairs_of
+from ionian.conformance.own_raft.harness.loop import NodeLoop, is_slip
+from ionian.conformance.own_raft.node import Disk, Message
+from ionian.conformance.own_raft.values import OTHER, described, packed, unpacked
+from ionian.spec.language.errors import IonianError
 
 _ELECTION_TICKS = 12
 _CALL_TICKS = 40
@@ -144,7 +144,7 @@ class AsyncNode:
         else:
             self._post(peer, method, message, None)
 
-    # --- What Ionian calls (`conformance.own_raft.Node`)
+    # --- What Ionian calls (`ionian.conformance.own_raft.Node`)
 
     def __init__(self, name: str, nodes: Sequence[str], disk: Disk) -> None:
         self.name, self.nodes, self.disk = name, list(nodes), disk

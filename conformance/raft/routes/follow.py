@@ -15,9 +15,9 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
-from conformance.making.situations import propose_many, reboot
-from conformance.raft.cluster import RaftCluster
-from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.situations import propose_many, reboot
+from ionian.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 
 FILE = Path(__file__).with_name("routes.json")
 _LEASE = 20

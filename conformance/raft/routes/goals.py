@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from spec.language import invariant
-from spec.raft import AppendEntries, Node, Raft, Role
+from ionian.spec.language import invariant
+from ionian.spec.raft import AppendEntries, Node, Raft, Role
 
 
 class Goals(Raft):

@@ -1,4 +1,4 @@
-"""Lets the explorer find routes: `python -m conformance.raft.routes.search [PART_OF_A_NAME]`."""
+"""Lets the explorer find routes: `python -m ionian.conformance.raft.routes.search [PART_OF_A_NAME]`."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ import sys
 from collections.abc import Callable
 from functools import partial
 
-from conformance.raft.routes.follow import FILE, Cue, Route, stored_routes
-from conformance.raft.routes.goals import Goals
-from model_check.behaviour.trace import Trace
-from model_check.explore.check import check
-from model_check.explore.rule_removal import Experiment, experiments_for, run_experiment
-from spec.deployed_raft import DeployedRaft
-from spec.language import Protocol, Scope, Step
-from spec.raft import AppendEntries, AppendReply, Raft, RequestVote, VoteReply
+from ionian.conformance.raft.routes.follow import FILE, Cue, Route, stored_routes
+from ionian.conformance.raft.routes.goals import Goals
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.rule_removal import Experiment, experiments_for, run_experiment
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, Scope, Step
+from ionian.spec.raft import AppendEntries, AppendReply, Raft, RequestVote, VoteReply
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 _GOALS = {
     "leads_again_after_a_truncation": Scope(node=3, term=3, index=1, value=1),

@@ -5,8 +5,8 @@ The spec cannot tell: it has no refusals and no pre-votes, and it may lose any m
 
 from __future__ import annotations
 
-from conformance.judging.checker import WrongEvent
-from impl.raft import Ready, messages
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.impl.raft import Ready, messages
 
 TO_THE_ASKER = "An answer goes to the node that has asked."
 NO_LOST_READ = "Only a change of leader loses a read that the leader has accepted."

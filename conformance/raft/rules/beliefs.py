@@ -21,13 +21,13 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from conformance.judging.checker import WrongEvent
-from conformance.raft.mapping import View
-from impl.progress.promise import decides
-from impl.raft import Members, Raft, Role, messages
-from model_check.behaviour.run import Run
-from model_check.traces.raft_rules import NAMED
-from spec import raft as spec
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.raft.mapping import View
+from ionian.impl.progress_judge.promise import decides
+from ionian.impl.raft import Members, Raft, Role, messages
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.spec import raft as spec
 
 MATCHES = "matches"
 VOTES = "votes and pre-votes"

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from conformance.judging.checker import WrongEvent
-from impl.raft import Config, Entries, Ready
-from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
-from model_check.behaviour.wording import counted
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.impl.raft import Config, Entries, Ready
+from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
+from ionian.model_check.shared.words.wording import counted
 
 HEARTBEATS = "A leader sends to every member at least every heartbeat_ticks."
 WINDOW = "At most max_inflight batches wait for a follower's answer; repetitions do not count."

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from math import inf
 
-from conformance.judging.checker import WrongEvent
-from conformance.raft.mapping import View
-from impl.raft import Config
-from spec.raft import Role
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.raft.mapping import View
+from ionian.impl.raft import Config
+from ionian.spec.raft import Role
 
 _WAIT = "A new leader waits lease_ticks * (1 + max_drift) / (1 - max_drift) for old leases."
 _ROUNDING = 1e-9

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from conformance.judging.checker import WrongEvent
-from conformance.judging.describe import describe_members
-from conformance.raft.mapping import View, members_of
-from impl.host import RaftHost
-from impl.raft import Entries, Members, members_in
-from impl.raft.messages import ReadReply
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.judges.describe import describe_members
+from ionian.conformance.raft.mapping import View, members_of
+from ionian.impl.host import RaftHost
+from ionian.impl.raft import Entries, Members, members_in
+from ionian.impl.raft.messages import ReadReply
 
 _LATEST = "A node uses the latest configuration in its log, committed or not (Raft, section 6)."
 _APPLIED = "A snapshot includes the configuration as of its last entry (Raft, section 7)."

@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-from conformance.judging.checker import WrongEvent
-from conformance.raft.asides import Refusal
-from conformance.raft.mapping import View, entries_of
-from impl.host import RaftHost, events
-from impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Ready
-from impl.raft.messages import AppendReply, Proposal, RequestVote
-from spec.raft import Role
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.raft.asides import Refusal
+from ionian.conformance.raft.mapping import View, entries_of
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Ready
+from ionian.impl.raft.messages import AppendReply, Proposal, RequestVote
+from ionian.spec.raft import Role
 
 FORWARDS = "With forward_proposals, a follower passes commands on. Without, it names the leader."
 UNCOMMITTED = "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone."

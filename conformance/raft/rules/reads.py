@@ -19,16 +19,16 @@ from collections.abc import Collection
 from dataclasses import dataclass, field
 from math import inf
 
-from conformance.judging import reads
-from conformance.judging.checker import WrongEvent
-from conformance.raft.mapping import View
-from conformance.raft.rules.answers import TO_THE_ASKER
-from impl.progress.promise import decides
-from impl.raft import Members, ReadState, Ready, removal
-from impl.raft.messages import ReadReply
-from model_check.behaviour.run import Run
-from spec.raft import Node, Role
-from spec.replicated_log import Index
+from ionian.conformance.judges import reads
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.raft.mapping import View
+from ionian.conformance.raft.rules.answers import TO_THE_ASKER
+from ionian.impl.progress_judge.promise import decides
+from ionian.impl.raft import Members, ReadState, Ready, removal
+from ionian.impl.raft.messages import ReadReply
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft import Node, Role
 
 _CONFIRMED = "A read needs a lease, or a quorum that confirms the leader (dissertation, 6.4)."
 _COMMITTED = "A read waits only for committed entries; a later leader may delete any other."

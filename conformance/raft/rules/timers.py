@@ -12,7 +12,7 @@ It **must not** restart at any other event. Otherwise a node that cannot win kee
 It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
 If the node shows `election_elapsed`, a wrong restart is found at once.
 Voters and next voters stand, until the configuration without them is committed
-(`spec/candidates.py`). The timer of any other node is free, but that node must not stand.
+(`spec/raft_family/candidates.py`). The timer of any other node is free, but that node must not stand.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
 a quorum within one timeout stays. Without CheckQuorum, it always stays.
@@ -21,12 +21,12 @@ A leader whose removal is committed steps down within two timeouts.
 
 from __future__ import annotations
 
-from conformance.judging.checker import WrongEvent
-from conformance.raft.rules.members import Change, stands_in
-from impl.host import events
-from impl.progress.promise import decides
-from impl.raft import Config, Raft, Ready, Role, messages, removal
-from model_check.behaviour.wording import counted
+from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.raft.rules.members import Change, stands_in
+from ionian.impl.host import events
+from ionian.impl.progress_judge.promise import decides
+from ionian.impl.raft import Config, Raft, Ready, Role, messages, removal
+from ionian.model_check.shared.words.wording import counted
 
 MUST = (
     "An election timer restarts when the node answers its leader, grants a vote, "

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 from math import inf
 
-from conformance.raft.mapping import View
-from conformance.raft.rules.answers import Answers, OwnReads
-from conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
-from conformance.raft.rules.flow import Flow, check_sizes
-from conformance.raft.rules.leases import Lease
-from conformance.raft.rules.members import Changes
-from conformance.raft.rules.options import Options
-from conformance.raft.rules.reads import Acknowledgements, Reads
-from conformance.raft.rules.timers import RESTARTS, ElectionTimer
-from impl.host import RaftHost, events
-from impl.raft import Entries, Raft, Ready, removal
-from impl.raft.messages import (
+from ionian.conformance.raft.mapping import View
+from ionian.conformance.raft.rules.answers import Answers, OwnReads
+from ionian.conformance.raft.rules.beliefs import KINDS, READ_FROM, Belief, Beliefs
+from ionian.conformance.raft.rules.flow import Flow, check_sizes
+from ionian.conformance.raft.rules.leases import Lease
+from ionian.conformance.raft.rules.members import Changes
+from ionian.conformance.raft.rules.options import Options
+from ionian.conformance.raft.rules.reads import Acknowledgements, Reads
+from ionian.conformance.raft.rules.timers import RESTARTS, ElectionTimer
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Entries, Raft, Ready, removal
+from ionian.impl.raft.messages import (
     AppendReply,
     Message,
     Proposal,
@@ -25,8 +25,8 @@ from impl.raft.messages import (
     RequestVote,
     TimeoutNow,
 )
-from model_check.behaviour.run import Run
-from spec.raft import Role
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.raft import Role
 
 OPTIONAL_CHECKS = {
     **{kind: f"beliefs about {kind}, which no node showed in {READ_FROM[kind]}" for kind in KINDS},

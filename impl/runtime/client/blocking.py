@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Self, TypeVar
 
-from impl.runtime.client.client import Client
-from impl.runtime.loop_thread import LoopThread
-from impl.runtime.network.certificates import TLS
+from ionian.impl.runtime.client.client import Client
+from ionian.impl.runtime.loop_thread import LoopThread
+from ionian.impl.runtime.network.certificates import TLS
 
 T = TypeVar("T")
 

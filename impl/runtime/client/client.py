@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Self
 
-from impl.runtime.checks import check_number, check_seconds
-from impl.runtime.client.link import Link
-from impl.runtime.errors import (
+from ionian.impl.runtime.checks import check_number, check_seconds
+from ionian.impl.runtime.client.link import Link
+from ionian.impl.runtime.errors import (
     CommandFailed,
     NotApplied,
     OutcomeUnknown,
@@ -23,13 +23,13 @@ from impl.runtime.errors import (
     Stopped,
     Unreadable,
 )
-from impl.runtime.farewells import Farewells
-from impl.runtime.machine import clients, entries
-from impl.runtime.machine.values import Codec
-from impl.runtime.network.certificates import TLS
-from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.network.frames import Answer, Outcome, Query, Submit
-from impl.runtime.system.present import system
+from ionian.impl.runtime.farewells import Farewells
+from ionian.impl.runtime.machine import clients, entries
+from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.network.certificates import TLS
+from ionian.impl.runtime.network.endpoints import Endpoints
+from ionian.impl.runtime.network.frames import Answer, Outcome, Query, Submit
+from ionian.impl.runtime.system.present import system
 
 _PAUSE = 0.05
 """Seconds before a call is repeated that a member has turned away."""

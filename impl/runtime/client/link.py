@@ -13,10 +13,10 @@ from collections.abc import Sequence
 from contextlib import closing, suppress
 from itertools import count, cycle
 
-from impl.runtime.network.connection import BadPeer, Connection
-from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Query, Submit
-from impl.runtime.system.present import system
+from ionian.impl.runtime.network.connection import BadPeer, Connection
+from ionian.impl.runtime.network.endpoints import Endpoints
+from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Query, Submit
+from ionian.impl.runtime.system.present import system
 
 _PING = 0.25
 _SILENCE = 3.0

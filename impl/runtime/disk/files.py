@@ -11,8 +11,8 @@ from pathlib import Path
 from threading import get_ident
 from typing import ParamSpec, TypeVar
 
-from impl.runtime.errors import DamagedFile, DiskError, NoDescriptor
-from impl.runtime.system.present import system
+from ionian.impl.runtime.errors import DamagedFile, DiskError, NoDescriptor
+from ionian.impl.runtime.system.present import system
 
 P = ParamSpec("P")
 T = TypeVar("T")

@@ -11,14 +11,14 @@ from typing import TypeAlias
 
 from msgspec import DecodeError, Struct, msgpack
 
-from impl.host.raft_host import Write
-from impl.raft import Entries, HardState, MemoryStorage, Snapshot, StorageError
-from impl.runtime.disk import records
-from impl.runtime.disk.files import File, Folder
-from impl.runtime.errors import NoDescriptor
-from impl.runtime.formats import AFTER_SECOND_ENTRY, FIRST, SECOND, SECOND_ENTRY
-from impl.runtime.roster import Roster
-from impl.runtime.tasks import logger
+from ionian.impl.host.raft_host import Write
+from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, StorageError
+from ionian.impl.runtime.disk import records
+from ionian.impl.runtime.disk.files import File, Folder
+from ionian.impl.runtime.errors import NoDescriptor
+from ionian.impl.runtime.formats import AFTER_SECOND_ENTRY, FIRST, SECOND, SECOND_ENTRY
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.tasks import logger
 
 NAME = "raft-log"
 _KIND = b"IONIANLG"

@@ -14,8 +14,8 @@ import struct
 from pathlib import Path
 from zlib import crc32
 
-from impl.runtime.errors import DamagedFile, WrongFolder
-from impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.errors import DamagedFile, WrongFolder
+from ionian.impl.runtime.formats import FIRST, SECOND
 
 PREAMBLE_SIZE = HEADER_SIZE = 20
 _MARK = b"\xd3REC"

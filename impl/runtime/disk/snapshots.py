@@ -11,11 +11,11 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
-from impl.runtime.disk import records
-from impl.runtime.disk.files import File, Folder, Source
-from impl.runtime.errors import DamagedFile, NoDescriptor
-from impl.runtime.formats import FIRST, SECOND, SECOND_SNAPSHOT
-from impl.runtime.system.present import system
+from ionian.impl.runtime.disk import records
+from ionian.impl.runtime.disk.files import File, Folder, Source
+from ionian.impl.runtime.errors import DamagedFile, NoDescriptor
+from ionian.impl.runtime.formats import FIRST, SECOND, SECOND_SNAPSHOT
+from ionian.impl.runtime.system.present import system
 
 BACKUP = "backup"
 """The label of every backup, so that its file can be renamed."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 
-from impl.runtime.disk.log import Log
-from impl.runtime.system.present import system
-from impl.runtime.system.threads import last_work
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.threads import last_work
 
 
 class Writer:

@@ -14,11 +14,11 @@ from functools import partial
 from types import GeneratorType
 from typing import Any, TypeAlias
 
-from impl.runtime.machine.long_work import LongWork
-from impl.runtime.machine.reading import READING
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.system.present import system
-from impl.runtime.tasks import Tasks, in_thread
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.machine.reading import READING
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.tasks import Tasks, in_thread
 
 _SLICE = 0.01
 """Seconds after which the event loop gets its turn."""

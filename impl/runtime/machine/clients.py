@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import Struct, msgpack
 
-from impl.runtime.errors import NotApplied
+from ionian.impl.runtime.errors import NotApplied
 
 MARK = 0xC1
 """The first byte of a ticket. No MessagePack, and so no other command, begins with it."""

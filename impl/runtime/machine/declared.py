@@ -16,9 +16,9 @@ from functools import lru_cache, partial
 from typing import Any, NamedTuple, NewType, get_args
 from uuid import UUID
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine import zones
-from impl.runtime.machine.records import Record
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine import zones
+from ionian.impl.runtime.machine.records import Record
 
 _KINDS = "dataclasses, enums, UUID, datetime, date, time, timedelta and Decimal"
 

@@ -13,7 +13,7 @@ from zlib import crc32
 from msgspec import Raw, Struct, msgpack
 from msgspec.structs import astuple
 
-from impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.formats import FIRST, SECOND
 
 MAX_COMMAND = 4 << 20
 UNVERSIONED = 0

@@ -14,10 +14,16 @@ from typing import Any, TypeAlias
 
 from msgspec import NODEFAULT, Struct
 
-from impl.runtime.machine import values
-from impl.runtime.machine.declared import Declared, bits_of
-from impl.runtime.machine.outcomes import AS_THEY_ARE, Forms, compared_fields, encode, is_record
-from impl.runtime.machine.records import fixed_defaults, is_fixed
+from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine.declared import Declared, bits_of
+from ionian.impl.runtime.machine.outcomes import (
+    AS_THEY_ARE,
+    Forms,
+    compared_fields,
+    encode,
+    is_record,
+)
+from ionian.impl.runtime.machine.records import fixed_defaults, is_fixed
 
 Baseline: TypeAlias = dict[str, bytes]
 """By `Class.name`: an encoded form or number. It is empty for a field without a fixed default."""

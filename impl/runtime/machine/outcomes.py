@@ -25,8 +25,8 @@ from uuid import UUID
 
 from msgspec import Struct, msgpack
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine import values
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine import values
 
 AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
 """A result of these types is its own form. Not so a float: processors differ in their NaNs."""

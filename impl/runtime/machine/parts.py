@@ -22,7 +22,13 @@ from itertools import chain, islice
 from operator import length_hint
 from typing import Any, NamedTuple
 
-from impl.runtime.machine.values import MAX_STATE_DEPTH, PLAIN, SCALARS, Codec, encode_unchecked
+from ionian.impl.runtime.machine.values import (
+    MAX_STATE_DEPTH,
+    PLAIN,
+    SCALARS,
+    Codec,
+    encode_unchecked,
+)
 
 PART_BYTES = 1 << 20
 _CONTAINERS: frozenset[type] = frozenset({list, tuple, dict, set, frozenset})

@@ -5,13 +5,13 @@ from __future__ import annotations
 import math
 from contextvars import ContextVar
 
-from impl.runtime.formats import FIRST, SECOND
-from impl.runtime.machine.declared import Declared
-from impl.runtime.machine.entries import Batch
-from impl.runtime.machine.named_outcomes import Baseline, NamedForms
-from impl.runtime.machine.outcomes import Forms
-from impl.runtime.machine.shapes import Observed
-from impl.runtime.machine.values import Codec, codec_of
+from ionian.impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.entries import Batch
+from ionian.impl.runtime.machine.named_outcomes import Baseline, NamedForms
+from ionian.impl.runtime.machine.outcomes import Forms
+from ionian.impl.runtime.machine.shapes import Observed
+from ionian.impl.runtime.machine.values import Codec, codec_of
 
 
 class Reading:

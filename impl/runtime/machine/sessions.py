@@ -18,14 +18,14 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import Any, Protocol
 
-from impl.runtime.errors import CommandFailed, Outdated, ReplicaError, ResultLost, Unreadable
-from impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
-from impl.runtime.machine import clients, entries, outcomes, parts, values
-from impl.runtime.machine.clients import Clients, Ticket
-from impl.runtime.machine.digests import Digests, Mark
-from impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
-from impl.runtime.machine.long_work import Copy, LongWork, state_of
-from impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.errors import CommandFailed, Outdated, ReplicaError, ResultLost, Unreadable
+from ionian.impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
+from ionian.impl.runtime.machine import clients, entries, outcomes, parts, values
+from ionian.impl.runtime.machine.clients import Clients, Ticket
+from ionian.impl.runtime.machine.digests import Digests, Mark
+from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
+from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
+from ionian.impl.runtime.machine.reading import Reading
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""

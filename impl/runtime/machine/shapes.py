@@ -11,9 +11,9 @@ from typing import Any, Literal
 from msgspec import Struct, msgpack
 from msgspec.structs import replace
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine import zones
-from impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine import zones
+from ionian.impl.runtime.machine.declared import Bits, Declared
 
 MAX_ANNOUNCED = 64 << 10
 """Bytes, compressed. They must fit into a greeting."""

@@ -8,7 +8,7 @@ from functools import cache
 from typing import Any, NoReturn
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from impl.runtime.errors import Unreadable
+from ionian.impl.runtime.errors import Unreadable
 
 _UNIT = timedelta(microseconds=1)
 

@@ -6,11 +6,11 @@ from collections.abc import Callable
 
 from msgspec.structs import replace
 
-from impl.raft import Raft
-from impl.runtime.errors import REPLACE_IT, WrongFolder
-from impl.runtime.network.connection import MAX_GREETING, BadPeer
-from impl.runtime.network.frames import Greeting
-from impl.runtime.roster import Roster
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.errors import REPLACE_IT, WrongFolder
+from ionian.impl.runtime.network.connection import MAX_GREETING, BadPeer
+from ionian.impl.runtime.network.frames import Greeting
+from ionian.impl.runtime.roster import Roster
 
 
 class Admission:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from os import PathLike
 from pathlib import Path
 
-from impl.runtime.tasks import begin_in_thread, logger
+from ionian.impl.runtime.tasks import begin_in_thread, logger
 
 _PATIENCE = 1.0
 """Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""

@@ -14,9 +14,9 @@ from zlib import crc32
 
 from msgspec import DecodeError
 
-from impl.runtime.network import frames
-from impl.runtime.network.frames import Frame, Ping, Pong
-from impl.runtime.system.present import system
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.frames import Frame, Ping, Pong
+from ionian.impl.runtime.system.present import system
 
 F = TypeVar("F", bound=Frame)
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from contextlib import closing
 from dataclasses import dataclass
 
-from impl.runtime.errors import NotApplied
-from impl.runtime.network.endpoints import TLS, Endpoints
-from impl.runtime.network.frames import Description, Greeting
-from impl.runtime.roster import LEVEL, Roster
+from ionian.impl.runtime.errors import NotApplied
+from ionian.impl.runtime.network.endpoints import TLS, Endpoints
+from ionian.impl.runtime.network.frames import Description, Greeting
+from ionian.impl.runtime.roster import LEVEL, Roster
 
 _STRANGER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
 """A node answers a roster without founders, and keeps nothing of it."""

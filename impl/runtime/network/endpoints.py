@@ -7,11 +7,11 @@ import ipaddress
 import re
 import ssl
 
-from impl.runtime.network.certificates import TLS as TLS  # noqa: PLC0414  # its former place
-from impl.runtime.network.certificates import Certificates
-from impl.runtime.network.connection import BadPeer, Connection
-from impl.runtime.system.present import system
-from impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.network.certificates import TLS as TLS  # noqa: PLC0414  # its former place
+from ionian.impl.runtime.network.certificates import Certificates
+from ionian.impl.runtime.network.connection import BadPeer, Connection
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.sockets import Accepted
 
 _ADDRESS = re.compile(r"(?:\[([\w:.%]+)\]|([\w.-]{1,253})):(\d{1,5})", re.ASCII)
 

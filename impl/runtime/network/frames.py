@@ -12,9 +12,9 @@ from typing import Annotated, Literal, TypeAlias
 from msgspec import Meta, Struct, msgpack
 from msgspec.structs import asdict
 
-from impl.raft import Entries
-from impl.raft import messages as raft
-from impl.runtime.roster import NodeId, Roster
+from ionian.impl.raft import Entries
+from ionian.impl.raft import messages as raft
+from ionian.impl.runtime.roster import NodeId, Roster
 
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=2**63 - 1)]
 _Digest: TypeAlias = Annotated[int, Meta(ge=0, lt=2**32)]

@@ -6,10 +6,10 @@ import asyncio
 from collections.abc import Callable, Coroutine
 from functools import partial
 
-from impl.runtime.errors import ReplicaError
-from impl.runtime.system.present import system
-from impl.runtime.system.sockets import Accepted, Server
-from impl.runtime.tasks import Tasks, logger
+from ionian.impl.runtime.errors import ReplicaError
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.sockets import Accepted, Server
+from ionian.impl.runtime.tasks import Tasks, logger
 
 MAX_STRANGERS = 64
 """Connections that wait for their handshake or their greeting. One more closes the oldest."""

@@ -9,15 +9,15 @@ from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from functools import partial
 
-from impl.runtime.network.admission import Admission
-from impl.runtime.network.connection import BadPeer, Connection
-from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.network.frames import Description, Frame, Greeting
-from impl.runtime.network.listener import Listener
-from impl.runtime.roster import DISPUTED, Roster
-from impl.runtime.system.present import system
-from impl.runtime.system.sockets import Accepted
-from impl.runtime.tasks import Tasks, logger
+from ionian.impl.runtime.network.admission import Admission
+from ionian.impl.runtime.network.connection import BadPeer, Connection
+from ionian.impl.runtime.network.endpoints import Endpoints
+from ionian.impl.runtime.network.frames import Description, Frame, Greeting
+from ionian.impl.runtime.network.listener import Listener
+from ionian.impl.runtime.roster import DISPUTED, Roster
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.tasks import Tasks, logger
 
 _SILENT = 10
 """After so many pings in vain, a peer counts as unreachable."""

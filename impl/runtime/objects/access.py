@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 from weakref import WeakKeyDictionary
 
-from impl.runtime.client.client import Client
-from impl.runtime.machine import values
-from impl.runtime.objects.store import Objects
-from impl.runtime.replica import calls
-from impl.runtime.replica.replica import Replica
+from ionian.impl.runtime.client.client import Client
+from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.objects.store import Objects
+from ionian.impl.runtime.replica import calls
+from ionian.impl.runtime.replica.replica import Replica
 
 T = TypeVar("T")
 

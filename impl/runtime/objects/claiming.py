@@ -12,13 +12,13 @@ from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager, suppress
 from typing import Any
 
-from impl.runtime.checks import check_seconds
-from impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
-from impl.runtime.objects.access import Access
-from impl.runtime.objects.guard import OWN_SHARE, Guard
-from impl.runtime.objects.lines import NOBODY, Turn
-from impl.runtime.objects.store import LOCK, Chance, Ending
-from impl.runtime.system.present import system
+from ionian.impl.runtime.checks import check_seconds
+from ionian.impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
+from ionian.impl.runtime.objects.access import Access
+from ionian.impl.runtime.objects.guard import OWN_SHARE, Guard
+from ionian.impl.runtime.objects.lines import NOBODY, Turn
+from ionian.impl.runtime.objects.store import LOCK, Chance, Ending
+from ionian.impl.runtime.system.present import system
 
 _RENEWALS = 4
 """In each period."""

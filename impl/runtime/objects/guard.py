@@ -10,9 +10,9 @@ from __future__ import annotations
 import asyncio
 from typing import Self
 
-from impl.runtime.errors import ClaimLost
-from impl.runtime.objects.awaited import with_awaited
-from impl.runtime.system.present import system
+from ionian.impl.runtime.errors import ClaimLost
+from ionian.impl.runtime.objects.awaited import with_awaited
+from ionian.impl.runtime.system.present import system
 
 _WORK_SHARE = 0.85
 """After this share of its time, the block is cancelled once, so that it can clean up."""

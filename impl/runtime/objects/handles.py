@@ -12,13 +12,13 @@ from collections.abc import AsyncIterator, Hashable
 from contextlib import asynccontextmanager
 from typing import Any, Generic, TypeVar, cast
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine.values import codec_for
-from impl.runtime.objects.access import Access, Home, Owner
-from impl.runtime.objects.claiming import Claim, check_period
-from impl.runtime.objects.guard import OWN_SHARE
-from impl.runtime.objects.store import LOCK, QUEUE
-from impl.runtime.system.present import system
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine.values import codec_for
+from ionian.impl.runtime.objects.access import Access, Home, Owner
+from ionian.impl.runtime.objects.claiming import Claim, check_period
+from ionian.impl.runtime.objects.guard import OWN_SHARE
+from ionian.impl.runtime.objects.store import LOCK, QUEUE
+from ionian.impl.runtime.system.present import system
 
 T = TypeVar("T")
 

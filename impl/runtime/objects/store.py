@@ -12,10 +12,10 @@ from collections.abc import Callable
 from dataclasses import astuple, dataclass
 from typing import Any, Literal, TypeAlias
 
-from impl.runtime.machine.long_work import Copy
-from impl.runtime.machine.reading import READING
-from impl.runtime.objects.lines import Held, Line, Turn
-from impl.runtime.system.present import system
+from ionian.impl.runtime.machine.long_work import Copy
+from ionian.impl.runtime.machine.reading import READING
+from ionian.impl.runtime.objects.lines import Held, Line, Turn
+from ionian.impl.runtime.system.present import system
 
 Ending: TypeAlias = Literal["done", "failed", "unused"]
 

@@ -15,15 +15,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from impl.runtime.machine import entries
-from impl.runtime.machine.applier import Applier, Steps
-from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.fingerprints import fingerprint
-from impl.runtime.machine.long_work import LongWork, state_of
-from impl.runtime.network.frames import AskState, Frame, State
-from impl.runtime.replica.settings import ELECTION_TICKS
-from impl.runtime.replica.tally import Difference
-from impl.runtime.tasks import logger
+from ionian.impl.runtime.machine import entries
+from ionian.impl.runtime.machine.applier import Applier, Steps
+from ionian.impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.machine.fingerprints import fingerprint
+from ionian.impl.runtime.machine.long_work import LongWork, state_of
+from ionian.impl.runtime.network.frames import AskState, Frame, State
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS
+from ionian.impl.runtime.replica.tally import Difference
+from ionian.impl.runtime.tasks import logger
 
 
 class Audit:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from impl.runtime.disk import snapshots
-from impl.runtime.disk.files import Folder
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.replica.changes import until
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.settings import AnyPath
-from impl.runtime.tasks import closed_in_thread, in_thread
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.replica.changes import until
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.settings import AnyPath
+from ionian.impl.runtime.tasks import closed_in_thread, in_thread
 
 
 def backup_path(file: AnyPath, folder: Path) -> Path:

@@ -6,12 +6,12 @@ import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Generic, Self, Unpack
 
-from impl.runtime.errors import Stopped
-from impl.runtime.loop_thread import LoopThread
-from impl.runtime.machine.long_work import LongWork
-from impl.runtime.replica.replica import M, Replica, T
-from impl.runtime.replica.settings import AnyPath, Options
-from impl.runtime.replica.status import Status
+from ionian.impl.runtime.errors import Stopped
+from ionian.impl.runtime.loop_thread import LoopThread
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.replica.replica import M, Replica, T
+from ionian.impl.runtime.replica.settings import AnyPath, Options
+from ionian.impl.runtime.replica.status import Status
 
 
 class BlockingReplica(Generic[M]):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-from impl.runtime.errors import Overloaded
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.reads import Kind
+from ionian.impl.runtime.errors import Overloaded
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.reads import Kind
 
 
 def submit(driver: Driver, command: bytes, seconds: float, version: int) -> asyncio.Future[Any]:

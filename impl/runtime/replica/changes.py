@@ -7,13 +7,13 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 
-from impl.raft import Members
-from impl.runtime.errors import NotApplied, OutcomeUnknown
-from impl.runtime.network.frames import Change, HandOver
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.requests import would_strand
-from impl.runtime.roster import Roster
-from impl.runtime.system.present import system
+from ionian.impl.raft import Members
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
+from ionian.impl.runtime.network.frames import Change, HandOver
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.requests import would_strand
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.system.present import system
 
 _GLANCE = 0.01
 """Seconds between two looks at a condition. These calls are rare."""

@@ -13,13 +13,13 @@ from typing import Any
 
 from msgspec import Struct
 
-from impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
-from impl.runtime.machine.entries import UNVERSIONED, Batch
-from impl.runtime.machine.sessions import Failure
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.replica.readers import Readers
-from impl.runtime.replica.versions import Versions
-from impl.runtime.system.present import system
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
+from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch
+from ionian.impl.runtime.machine.sessions import Failure
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.readers import Readers
+from ionian.impl.runtime.replica.versions import Versions
+from ionian.impl.runtime.system.present import system
 
 MAX_PENDING_BYTES = 256 << 20
 _BATCH_COMMANDS = 1024

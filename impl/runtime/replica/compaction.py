@@ -13,17 +13,17 @@ from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from functools import partial
 
-from impl.host import RaftHost
-from impl.host.events import Compact, Event
-from impl.runtime.disk import snapshots
-from impl.runtime.disk.log import Log
-from impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter
-from impl.runtime.errors import DiskError, NoDescriptor
-from impl.runtime.machine.applier import Applier
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.replica.turns import Turn
-from impl.runtime.system.present import system
-from impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
+from ionian.impl.host import RaftHost
+from ionian.impl.host.events import Compact, Event
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter
+from ionian.impl.runtime.errors import DiskError, NoDescriptor
+from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.replica.turns import Turn
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
 
 _PAUSE = 0.2
 """Seconds before the next attempt, while the process has no free descriptor."""

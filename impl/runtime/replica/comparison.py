@@ -11,17 +11,17 @@ from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from impl.raft import Raft
-from impl.runtime.errors import MEND_IT, Diverged
-from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.network.frames import Appeal, Report
-from impl.runtime.replica import verdicts
-from impl.runtime.replica.audit import Audit
-from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
-from impl.runtime.replica.tally import Difference, Tally
-from impl.runtime.roster import Roster
-from impl.runtime.tasks import logger
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.errors import MEND_IT, Diverged
+from ionian.impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.network.frames import Appeal, Report
+from ionian.impl.runtime.replica import verdicts
+from ionian.impl.runtime.replica.audit import Audit
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
+from ionian.impl.runtime.replica.tally import Difference, Tally
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.tasks import logger
 
 _KEPT = 1 << 13
 """A node keeps so many digests beyond its own needs, so that a peer can find where they part."""

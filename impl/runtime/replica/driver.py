@@ -15,12 +15,12 @@ from pathlib import Path
 
 from msgspec import DecodeError
 
-from impl.host import RaftHost, events
-from impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
-from impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
-from impl.runtime.disk.log import Log
-from impl.runtime.disk.writer import Writer
-from impl.runtime.errors import (
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
+from ionian.impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.disk.writer import Writer
+from ionian.impl.runtime.errors import (
     REPLACE_IT,
     DiskError,
     Diverged,
@@ -29,35 +29,35 @@ from impl.runtime.errors import (
     WrongFolder,
     described,
 )
-from impl.runtime.machine.applier import Applier
-from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.entries import decode_batch
-from impl.runtime.machine.sessions import Sessions, StateMachine
-from impl.runtime.network import frames
-from impl.runtime.network.admission import Admission
-from impl.runtime.network.connection import BadPeer
-from impl.runtime.network.peers import Handlers, Peers
-from impl.runtime.replica.audit import Audit
-from impl.runtime.replica.commands import Commands
-from impl.runtime.replica.compaction import Hooks, SnapshotMachine
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.replica.hearing import Hearing
-from impl.runtime.replica.inbox import Inbox
-from impl.runtime.replica.losses import Losses
-from impl.runtime.replica.obstacles import obstacles
-from impl.runtime.replica.outbox import Outbox
-from impl.runtime.replica.readers import Readers
-from impl.runtime.replica.reads import Kind, Reads
-from impl.runtime.replica.recording import Recording
-from impl.runtime.replica.requests import Requests
-from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
-from impl.runtime.replica.transfers import Transfers
-from impl.runtime.replica.turns import Turn, Turns
-from impl.runtime.replica.verdicts import remove_verdict, write_verdict
-from impl.runtime.replica.versions import Versions
-from impl.runtime.roster import Roster
-from impl.runtime.system.present import system
-from impl.runtime.tasks import Tasks, in_thread, logger
+from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.machine.entries import decode_batch
+from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.admission import Admission
+from ionian.impl.runtime.network.connection import BadPeer
+from ionian.impl.runtime.network.peers import Handlers, Peers
+from ionian.impl.runtime.replica.audit import Audit
+from ionian.impl.runtime.replica.commands import Commands
+from ionian.impl.runtime.replica.compaction import Hooks, SnapshotMachine
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.hearing import Hearing
+from ionian.impl.runtime.replica.inbox import Inbox
+from ionian.impl.runtime.replica.losses import Losses
+from ionian.impl.runtime.replica.obstacles import obstacles
+from ionian.impl.runtime.replica.outbox import Outbox
+from ionian.impl.runtime.replica.readers import Readers
+from ionian.impl.runtime.replica.reads import Kind, Reads
+from ionian.impl.runtime.replica.recording import Recording
+from ionian.impl.runtime.replica.requests import Requests
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
+from ionian.impl.runtime.replica.transfers import Transfers
+from ionian.impl.runtime.replica.turns import Turn, Turns
+from ionian.impl.runtime.replica.verdicts import remove_verdict, write_verdict
+from ionian.impl.runtime.replica.versions import Versions
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """Bytes. A node whose object is further behind takes no more entries or proposals from others."""

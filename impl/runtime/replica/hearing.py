@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 
-from impl.raft import Raft
-from impl.raft.messages import AppendEntries, AppendReply, Message
-from impl.runtime.network.peers import Peers
-from impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
+from ionian.impl.raft import Raft
+from ionian.impl.raft.messages import AppendEntries, AppendReply, Message
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 
 _SILENT = 2 * ELECTION_TICKS // HEARTBEAT_TICKS
 """After so many heartbeats in vain, a leader counts a follower as unreachable."""

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from impl.raft import Raft, Role
-from impl.runtime.network import frames
-from impl.runtime.network.connection import BadPeer
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.replica.losses import Losses
-from impl.runtime.replica.requests import Requests
-from impl.runtime.replica.turns import Turn, Turns
+from ionian.impl.raft import Raft, Role
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.connection import BadPeer
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.losses import Losses
+from ionian.impl.runtime.replica.requests import Requests
+from ionian.impl.runtime.replica.turns import Turn, Turns
 
 
 @dataclass(frozen=True, kw_only=True)

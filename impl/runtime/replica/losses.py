@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from impl.raft import Raft, Role
-from impl.raft.members import without_members
-from impl.runtime.machine.applier import Applier
-from impl.runtime.machine.entries import decode_head
-from impl.runtime.network.frames import Inquiry, Receipt
-from impl.runtime.replica.commands import Commands
-from impl.runtime.replica.settings import ELECTION_TICKS
+from ionian.impl.raft import Raft, Role
+from ionian.impl.raft.members import without_members
+from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.entries import decode_head
+from ionian.impl.runtime.network.frames import Inquiry, Receipt
+from ionian.impl.runtime.replica.commands import Commands
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS
 
 _ASK_TICKS = ELECTION_TICKS // 2
 _GUESS_TICKS = 2 * ELECTION_TICKS

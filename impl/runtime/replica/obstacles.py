@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from impl.raft import Raft
-from impl.runtime.network.peers import Peers
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.replica.hearing import Hearing
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.hearing import Hearing
 
 
 def obstacles(

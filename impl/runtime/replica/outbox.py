@@ -12,11 +12,11 @@ from __future__ import annotations
 
 import asyncio
 
-from impl.raft.messages import AppendEntries, InstallSnapshot, Message
-from impl.runtime.network import frames
-from impl.runtime.network.peers import Peers
-from impl.runtime.replica.transfers import Transfers
-from impl.runtime.system.present import system
+from ionian.impl.raft.messages import AppendEntries, InstallSnapshot, Message
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.transfers import Transfers
+from ionian.impl.runtime.system.present import system
 
 _LINGER = 0.002
 """Seconds."""

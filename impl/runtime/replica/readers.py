@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from impl.raft import Members, Raft
-from impl.runtime.errors import NotApplied, Unreadable
-from impl.runtime.formats import FIRST, SECOND
-from impl.runtime.machine import clients, shapes
-from impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
-from impl.runtime.machine.reading import Reading
-from impl.runtime.machine.values import Codec
-from impl.runtime.network.admission import Admission
-from impl.runtime.roster import Roster
+from ionian.impl.raft import Members, Raft
+from ionian.impl.runtime.errors import NotApplied, Unreadable
+from ionian.impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.machine import clients, shapes
+from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
+from ionian.impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.network.admission import Admission
+from ionian.impl.runtime.roster import Roster
 
 
 class Readers:

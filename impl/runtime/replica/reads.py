@@ -19,12 +19,12 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
-from impl.runtime.errors import NotApplied, Overloaded
-from impl.runtime.machine.applier import Applier, Steps
-from impl.runtime.machine.long_work import LongWork
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.roster import Roster
-from impl.runtime.system.present import system
+from ionian.impl.runtime.errors import NotApplied, Overloaded
+from ionian.impl.runtime.machine.applier import Applier, Steps
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.system.present import system
 
 _LOOK_PAUSE = 0.1
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from msgspec import json
 
-from impl.raft import TraceLines
-from impl.runtime.errors import DiskError
-from impl.runtime.roster import Roster
-from impl.runtime.tasks import logger
+from ionian.impl.raft import TraceLines
+from ionian.impl.runtime.errors import DiskError
+from ionian.impl.runtime.roster import Roster
+from ionian.impl.runtime.tasks import logger
 
 _HEADER_SIZE = 1023
 """The header must name all nodes. It has room for those that join later."""

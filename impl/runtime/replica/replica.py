@@ -12,24 +12,30 @@ from typing import Any, Generic, Self, TypeVar, Unpack
 from msgspec import json
 from msgspec.structs import replace
 
-from impl.runtime.checks import check_number, check_seconds
-from impl.runtime.errors import NoDescriptor, NotApplied, OutcomeUnknown, ReplicaError, Stopped
-from impl.runtime.farewells import Farewells
-from impl.runtime.machine import claims, entries, parts, shapes, values
-from impl.runtime.machine.long_work import LongWork, state_of
-from impl.runtime.machine.sessions import StateMachine, version_of
-from impl.runtime.replica import calls, changes, settings
-from impl.runtime.replica.backups import back_up, backup_path
-from impl.runtime.replica.changes import Wish
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.opening import open_log
-from impl.runtime.replica.reads import Kind
-from impl.runtime.replica.serving import ClientPort
-from impl.runtime.replica.settings import AnyPath, Options, Settings
-from impl.runtime.replica.status import Status, status_of
-from impl.runtime.replica.verdicts import standing_verdict
-from impl.runtime.system.present import system
-from impl.runtime.tasks import in_thread
+from ionian.impl.runtime.checks import check_number, check_seconds
+from ionian.impl.runtime.errors import (
+    NoDescriptor,
+    NotApplied,
+    OutcomeUnknown,
+    ReplicaError,
+    Stopped,
+)
+from ionian.impl.runtime.farewells import Farewells
+from ionian.impl.runtime.machine import claims, entries, parts, shapes, values
+from ionian.impl.runtime.machine.long_work import LongWork, state_of
+from ionian.impl.runtime.machine.sessions import StateMachine, version_of
+from ionian.impl.runtime.replica import calls, changes, settings
+from ionian.impl.runtime.replica.backups import back_up, backup_path
+from ionian.impl.runtime.replica.changes import Wish
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.opening import open_log
+from ionian.impl.runtime.replica.reads import Kind
+from ionian.impl.runtime.replica.serving import ClientPort
+from ionian.impl.runtime.replica.settings import AnyPath, Options, Settings
+from ionian.impl.runtime.replica.status import Status, status_of
+from ionian.impl.runtime.replica.verdicts import standing_verdict
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.tasks import in_thread
 
 M = TypeVar("M", bound=StateMachine)
 T = TypeVar("T")

@@ -11,11 +11,11 @@ from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass
 
-from impl.host import events
-from impl.raft import Members, ProposalRefused, Raft, Role, UsageError
-from impl.runtime.machine import entries
-from impl.runtime.network.frames import Change, HandOver
-from impl.runtime.system.present import system
+from ionian.impl.host import events
+from ionian.impl.raft import Members, ProposalRefused, Raft, Role, UsageError
+from ionian.impl.runtime.machine import entries
+from ionian.impl.runtime.network.frames import Change, HandOver
+from ionian.impl.runtime.system.present import system
 
 _REST = 5
 """Election timeouts from one hand-over to a node to the next. Each refuses commands for one."""

@@ -6,17 +6,17 @@ from collections.abc import Collection
 from contextlib import ExitStack
 from pathlib import Path
 
-from impl.raft.members import without_members
-from impl.runtime.disk import snapshots
-from impl.runtime.disk.log import NAME
-from impl.runtime.errors import DiskError
-from impl.runtime.machine import claims
-from impl.runtime.machine.reading import READING
-from impl.runtime.machine.sessions import Sessions, StateMachine
-from impl.runtime.replica.backups import Draft, backup_path
-from impl.runtime.replica.opening import read_folder
-from impl.runtime.replica.settings import AnyPath, check_methods, check_skip
-from impl.runtime.replica.verdicts import repeated, standing_verdict
+from ionian.impl.raft.members import without_members
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.log import NAME
+from ionian.impl.runtime.errors import DiskError
+from ionian.impl.runtime.machine import claims
+from ionian.impl.runtime.machine.reading import READING
+from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.replica.backups import Draft, backup_path
+from ionian.impl.runtime.replica.opening import read_folder
+from ionian.impl.runtime.replica.settings import AnyPath, check_methods, check_skip
+from ionian.impl.runtime.replica.verdicts import repeated, standing_verdict
 
 
 def salvage(

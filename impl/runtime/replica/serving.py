@@ -8,7 +8,7 @@ from contextlib import closing
 from functools import partial
 from typing import Any
 
-from impl.runtime.errors import (
+from ionian.impl.runtime.errors import (
     CommandFailed,
     NotApplied,
     OutcomeUnknown,
@@ -17,16 +17,16 @@ from impl.runtime.errors import (
     Stopped,
     described,
 )
-from impl.runtime.machine import clients, entries, values
-from impl.runtime.machine.long_work import LongWork
-from impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
-from impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Outcome, Query, Submit
-from impl.runtime.network.listener import Listener
-from impl.runtime.replica import calls
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.reads import Kind
-from impl.runtime.system.sockets import Accepted
-from impl.runtime.tasks import logger
+from ionian.impl.runtime.machine import clients, entries, values
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
+from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Outcome, Query, Submit
+from ionian.impl.runtime.network.listener import Listener
+from ionian.impl.runtime.replica import calls
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.reads import Kind
+from ionian.impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.tasks import logger
 
 MAX_CLIENTS = 1000
 MAX_CALLS = 4096

@@ -11,13 +11,13 @@ from dataclasses import dataclass, field
 from os import PathLike
 from typing import Any, TypeAlias, TypedDict
 
-from impl.runtime.checks import check_number, check_seconds
-from impl.runtime.machine.sessions import version_of
-from impl.runtime.machine.values import codec_of
-from impl.runtime.network.certificates import TLS
-from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.network.peers import Dialing
-from impl.runtime.roster import Lease
+from ionian.impl.runtime.checks import check_number, check_seconds
+from ionian.impl.runtime.machine.sessions import version_of
+from ionian.impl.runtime.machine.values import codec_of
+from ionian.impl.runtime.network.certificates import TLS
+from ionian.impl.runtime.network.endpoints import Endpoints
+from ionian.impl.runtime.network.peers import Dialing
+from ionian.impl.runtime.roster import Lease
 
 AnyPath: TypeAlias = str | PathLike[str]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from impl.runtime.errors import described
-from impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.errors import described
+from ionian.impl.runtime.replica.driver import Driver
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Counts which nodes did the same as this one. `spec/comparison.py` is its spec.
+"""Counts which nodes did the same as this one. `spec/raft_family/comparison.py` is its spec.
 
 Each node reports its running digests to all members. An index is *confirmed* here once a majority
 of the voters has the same digest there as this node, or once a node with the same digest says that
@@ -19,9 +19,9 @@ from bisect import bisect_left
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from impl.raft.quorum import Voters
-from impl.runtime.machine.digests import Digests, Mark
-from impl.runtime.network.frames import Appeal, Report
+from ionian.impl.raft.quorum import Voters
+from ionian.impl.runtime.machine.digests import Digests, Mark
+from ionian.impl.runtime.network.frames import Appeal, Report
 
 _MAX_AHEAD = 1 << 16
 """How many digests of one peer wait for this node to apply their entries."""

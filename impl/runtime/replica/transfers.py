@@ -12,21 +12,21 @@ from contextlib import ExitStack, closing
 from functools import partial
 from itertools import count
 
-from impl.host.events import ReportSnapshot
-from impl.raft import Snapshot
-from impl.raft.messages import InstallSnapshot
-from impl.runtime.disk.log import Log
-from impl.runtime.disk.snapshots import (
+from ionian.impl.host.events import ReportSnapshot
+from ionian.impl.raft import Snapshot
+from ionian.impl.raft.messages import InstallSnapshot
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.disk.snapshots import (
     SnapshotReader,
     SnapshotWriter,
     index_in,
     reader_in,
     writer_in,
 )
-from impl.runtime.errors import DamagedFile, NoDescriptor
-from impl.runtime.network.connection import BadPeer, Connection
-from impl.runtime.network.frames import Offer, Part, Stored
-from impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
+from ionian.impl.runtime.errors import DamagedFile, NoDescriptor
+from ionian.impl.runtime.network.connection import BadPeer, Connection
+from ionian.impl.runtime.network.frames import Offer, Part, Stored
+from ionian.impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
 
 
 class Transfers:

@@ -10,8 +10,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
-from impl.runtime.network.frames import AskTurn, GiveTurn
-from impl.runtime.system.present import system
+from ionian.impl.runtime.network.frames import AskTurn, GiveTurn
+from ionian.impl.runtime.system.present import system
 
 _LAPSE = 3
 """Election timeouts without a renewal."""

@@ -13,11 +13,11 @@ from contextlib import closing
 
 from msgspec import msgpack
 
-from impl.runtime.disk import snapshots
-from impl.runtime.disk.files import Folder
-from impl.runtime.disk.log import Log
-from impl.runtime.errors import Diverged
-from impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.errors import Diverged
+from ionian.impl.runtime.machine.digests import Mark
 
 NAME = "diverged"
 UNDECIDED = -1

@@ -6,11 +6,11 @@ import asyncio
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from impl.raft import Raft
-from impl.runtime.errors import NotApplied
-from impl.runtime.machine.entries import UNVERSIONED
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.roster import Roster
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.errors import NotApplied
+from ionian.impl.runtime.machine.entries import UNVERSIONED
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.roster import Roster
 
 
 class Versions:

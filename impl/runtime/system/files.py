@@ -11,7 +11,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from impl.runtime.system import forks, links
+from ionian.impl.runtime.system import forks, links
 
 try:
     import fcntl

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from random import Random, SystemRandom
 
-from impl.runtime.system.files import Files
-from impl.runtime.system.sockets import Sockets
-from impl.runtime.system.threads import SteadyWorker, ThreadWorker, Worker
+from ionian.impl.runtime.system.files import Files
+from ionian.impl.runtime.system.sockets import Sockets
+from ionian.impl.runtime.system.threads import SteadyWorker, ThreadWorker, Worker
 
 
 class System:

@@ -10,8 +10,8 @@ from functools import partial
 from ssl import SSLContext
 from typing import NamedTuple, Protocol
 
-from impl.runtime.system import forks
-from impl.runtime.system.threads import ThreadWorker, last_work
+from ionian.impl.runtime.system import forks
+from ionian.impl.runtime.system.threads import ThreadWorker, last_work
 
 _TCP_OPTIONS = {"TCP_KEEPIDLE": 5, "TCP_KEEPINTVL": 2, "TCP_KEEPCNT": 3, "TCP_USER_TIMEOUT": 10_000}
 """Where the system has them, they also end a connection to a vanished end that sends no pings."""

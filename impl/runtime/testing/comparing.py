@@ -12,9 +12,9 @@ from inspect import getattr_static, ismemberdescriptor
 from types import FrameType
 from typing import Any, TypeAlias
 
-from impl.runtime.machine import long_work, values
-from impl.runtime.machine.long_work import LongWork
-from impl.runtime.machine.sessions import StateMachine
+from ionian.impl.runtime.machine import long_work, values
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.machine.sessions import StateMachine
 
 View: TypeAlias = Callable[[Any], object]
 Seen: TypeAlias = dict[str, object]

@@ -11,9 +11,9 @@ from typing import Any, Literal
 
 from msgspec import Struct, json
 
-from impl.runtime.errors import NotApplied, OutcomeUnknown
-from impl.runtime.replica.replica import Replica
-from impl.simulation.machines import KEY_VALUE, REGISTER, Value
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
+from ionian.impl.runtime.replica.replica import Replica
+from ionian.impl.simulation.machines import KEY_VALUE, REGISTER, Value
 
 
 class Call(Struct):

@@ -13,9 +13,9 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from impl.runtime.machine import values
-from impl.runtime.machine.sessions import StateMachine
-from impl.runtime.testing.comparing import Seen, View, step
+from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine.sessions import StateMachine
+from ionian.impl.runtime.testing.comparing import Seen, View, step
 
 _IS_CHILD = "IONIAN_OTHER_PROCESS"
 

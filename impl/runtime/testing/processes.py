@@ -15,11 +15,11 @@ from pathlib import Path
 
 from msgspec import DecodeError, json, msgpack
 
-from impl.runtime.network import frames
-from impl.runtime.tasks import Tasks
-from impl.runtime.testing import member
-from impl.runtime.testing.member import Answer, Call
-from impl.runtime.testing.ports import LOOPBACK, reserve_address
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.tasks import Tasks
+from ionian.impl.runtime.testing import member
+from ionian.impl.runtime.testing.member import Answer, Call
+from ionian.impl.runtime.testing.ports import LOOPBACK, reserve_address
 
 PROGRAM: Sequence[str] = (sys.executable, "-P", "-m", member.__name__)
 ELECTION_TIMEOUT = 0.4

@@ -16,11 +16,11 @@ from random import Random
 from time import monotonic
 from typing import Any
 
-from impl.runtime.tasks import Tasks
-from impl.runtime.testing.member import Call
-from impl.runtime.testing.processes import ELECTION_TIMEOUT, PATIENCE, Processes, RunFailed
-from impl.simulation.history import Operation
-from impl.simulation.workload import READS, Requests, Workload
+from ionian.impl.runtime.tasks import Tasks
+from ionian.impl.runtime.testing.member import Call
+from ionian.impl.runtime.testing.processes import ELECTION_TIMEOUT, PATIENCE, Processes, RunFailed
+from ionian.impl.simulation.history import Operation
+from ionian.impl.simulation.workload import READS, Requests, Workload
 
 KINDS = ("crash", "outage", "pause", "partition", "members")
 MOST_NODES = 15

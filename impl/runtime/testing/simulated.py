@@ -14,12 +14,12 @@ from dataclasses import dataclass
 from itertools import cycle
 from random import Random
 
-from impl.runtime.checks import check_number
-from impl.runtime.machine import parts, values
-from impl.runtime.machine.sessions import StateMachine
-from impl.runtime.replica.settings import check_function, check_methods
-from impl.runtime.testing import other_process
-from impl.runtime.testing.comparing import (
+from ionian.impl.runtime.checks import check_number
+from ionian.impl.runtime.machine import parts, values
+from ionian.impl.runtime.machine.sessions import StateMachine
+from ionian.impl.runtime.replica.settings import check_function, check_methods
+from ionian.impl.runtime.testing import other_process
+from ionian.impl.runtime.testing.comparing import (
     Seen,
     View,
     apply,
@@ -29,7 +29,7 @@ from impl.runtime.testing.comparing import (
     state_of,
     step,
 )
-from impl.runtime.testing.virtual import run
+from ionian.impl.runtime.testing.virtual import run
 
 _FAULTS = ("crash", "outage", "partition", "power-loss", "move", "members", "snapshot")
 """Those after which a node restores a snapshot, or applies commands again."""

@@ -12,9 +12,9 @@ from pathlib import Path
 from rich.segment import Segment
 from rich.text import Text
 
+from ionian.model_check.shared.explaining.lanes import Diagram, for_ever
 from ionian.report.lanes import DrawingConsole, lanes_in_html
 from ionian.report.terminal import visible
-from model_check.behaviour.lanes import Diagram, for_ever
 
 _WIDTH = 100
 _ROOT = "ionian-cell"

@@ -6,6 +6,14 @@ import io
 
 from rich.console import Console
 
+from ionian.model_check.explore.refine import RefinementResult
+from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.simulate import Simulation
+from ionian.model_check.histories.checker import Result as HistoryResult
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.words.shown import Shown
+from ionian.model_check.traces.verdict import Result as TraceResult
 from ionian.report import check, histories, traces
 from ionian.report.counterexample import print_trace
 from ionian.report.falls import print_falls
@@ -13,14 +21,6 @@ from ionian.report.lanes import print_lanes
 from ionian.report.notebook.cell import Cell
 from ionian.report.printing import console, print_origin, put
 from ionian.report.recording import renamed
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.shown import Shown
-from model_check.behaviour.trace import Trace
-from model_check.explore.refine import RefinementResult
-from model_check.explore.result import Result
-from model_check.explore.simulate import Simulation
-from model_check.histories.checker import Result as HistoryResult
-from model_check.traces.verdict import Result as TraceResult
 
 
 def as_text(result: Shown) -> str:

@@ -5,5 +5,5 @@ and the explorer show the same cards.
 
 - `excerpts.py` finds a rule's lines. It reads `impl/` as text, and does not import it.
 - `runs.py` keeps one counterexample for each rule in `runs.json`, because the searches take
-  minutes. CPython replays a run before it is shown. `python -m proofs.rules.runs` searches anew.
+  minutes. CPython replays a run before it is shown. `python -m ionian.shipped_proofs.rules.runs` searches anew.
 """

@@ -6,18 +6,18 @@ import shlex
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour.explain import shown_place
-from model_check.behaviour.trace import Trace, spec_reference
-from model_check.prove.ledger import read_ledger
-from model_check.prove.needs import Needs
-from model_check.study.dominoes import Dominoes, dominoes
-from proofs import shipped_proof
-from proofs.properties import records_of
-from proofs.rules.excerpts import Excerpt, guards, marks
-from proofs.rules.runs import counterexample, of_stories
-from spec.language import Protocol, ir
-from spec.language.values import rule_id
-from spec.rules import Rule, is_shipped, rules_of
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.needs import Needs
+from ionian.model_check.shared.explaining.explain import shown_place
+from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.model_check.study.dominoes import Dominoes, dominoes
+from ionian.proofs import shipped_proof
+from ionian.shipped_proofs.properties import records_of
+from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
+from ionian.shipped_proofs.rules.runs import counterexample, of_stories
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.values import rule_id
+from ionian.spec.rules import Rule, is_shipped, rules_of
 
 ASSUMED = "The spec has no guard for this rule. It assumes it of its quorum system."
 

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from spec.language import Protocol, ir
-from spec.language.source import comment_above, module_tree, statement_at, statements_around
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.source import comment_above, module_tree, statement_at, statements_around
 
 ROOT = Path(__file__).parents[2]
 _MARK = re.compile(r"\s*# Rule: (.+)\.")

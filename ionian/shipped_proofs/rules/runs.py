@@ -1,4 +1,4 @@
-"""The run that breaks a spec without a rule. `python -m proofs.rules.runs [SPEC...]` finds them."""
+"""The run that breaks a spec without a rule. `python -m ionian.shipped_proofs.rules.runs [SPEC...]` finds them."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ from dataclasses import asdict, dataclass, replace
 from functools import cache
 from pathlib import Path
 
-from model_check.behaviour.specs import find_protocol
-from model_check.behaviour.trace import Trace, spec_reference
-from model_check.behaviour.verdict import violation
-from model_check.explore.rule_removal import experiments_for, run_experiment
-from model_check.study.dominoes import dominoes, first_false
-from model_check.study.stories import take
-from proofs import shipped_proof
-from proofs.properties import recorded_base, records_of
-from spec.language import Protocol, Scope
-from spec.language.errors import ScopeError
-from spec.rules import is_shipped, rules_of
+from ionian.model_check.explore.rule_removal import experiments_for, run_experiment
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.study.dominoes import dominoes, first_false
+from ionian.model_check.study.stories import take
+from ionian.proofs import shipped_proof
+from ionian.shipped_proofs.properties import recorded_base, records_of
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.language.errors import ScopeError
+from ionian.spec.rules import is_shipped, rules_of
 
 FILE = Path(__file__).with_name("runs.json")
 SPECS = ("raft", "deployed-raft", "durable-raft", "voting", "paxos", "multi-paxos")

@@ -6,14 +6,14 @@ import itertools
 from dataclasses import dataclass
 from functools import cached_property
 
-from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.endless import instances
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.interpreter import Permutation, permutations, permute
-from model_check.explore.liveness.wanted import temporal
-from model_check.explore.reduction.messages import only_sends
-from spec.language import IonianError, State, Step
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.interpreter import Permutation, permutations, permute
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.explore.reduction.messages import only_sends
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import IonianError, State, Step
 
 _MOST_PERMUTATIONS = 1500
 """With more, the audit does not try whether two states are renamings of each other."""

@@ -5,10 +5,10 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.interpreter import Permutation, permutations, permute
-from model_check.explore.reduction.covering import covers
-from spec.language import State
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.interpreter import Permutation, permutations, permute
+from ionian.model_check.explore.reduction.covering import covers
+from ionian.spec.language import State
 
 
 class CoveringAudit:

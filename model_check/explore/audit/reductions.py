@@ -6,12 +6,12 @@ import random
 from collections import Counter
 from collections.abc import Iterable
 
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.audit.sample import SEED
-from model_check.explore.interpreter import Permutation, permute
-from model_check.explore.reduction.messages import only_sends
-from spec.language import Protocol, Sort, State
-from spec.language.values import elements
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.audit.sample import SEED
+from ionian.model_check.explore.interpreter import Permutation, permute
+from ionian.model_check.explore.reduction.messages import only_sends
+from ionian.spec.language import Protocol, Sort, State
+from ionian.spec.language.values import elements
 
 _WALK = 12
 """The most steps of a walk that keeps all messages."""

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from model_check.behaviour.evaluation import attempts
-from model_check.behaviour.verdict import EngineError
-from model_check.explore.audit.sample import Budget
-from model_check.explore.contract import Options
-from model_check.explore.cost import COSTLY, Costs
-from model_check.explore.interpreter import Checks
-from model_check.explore.reduction.messages import MessageReduction
-from spec.language import Map, Protocol, State, Step
-from spec.language.errors import LeavesScope
+from ionian.model_check.explore.audit.sample import Budget
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.cost import COSTLY, Costs
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.explore.reduction.messages import MessageReduction
+from ionian.model_check.shared.running.evaluation import attempts
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Map, Protocol, State, Step
+from ionian.spec.language.errors import LeavesScope
 
 _NODES_PER_WORK = 8
 _MOST_FOR_A_STATE = 50 * COSTLY

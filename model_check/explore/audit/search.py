@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from model_check.explore.audit.reductions import audit_messages, audit_symmetry
-from model_check.explore.audit.reference import Reference
-from model_check.explore.audit.sample import Budget
-from model_check.explore.contract import Options, Outcome
-from spec.language import Protocol
+from ionian.model_check.explore.audit.reductions import audit_messages, audit_symmetry
+from ionian.model_check.explore.audit.reference import Reference
+from ionian.model_check.explore.audit.sample import Budget
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.spec.language import Protocol
 
 
 def audit_search(protocol: Protocol, options: Options, outcome: Outcome) -> None:

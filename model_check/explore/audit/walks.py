@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from model_check.explore.audit.reference import AuditError, Reference
-from spec.language import State
+from ionian.model_check.explore.audit.reference import AuditError, Reference
+from ionian.spec.language import State
 
 
 @dataclass(frozen=True)

@@ -7,16 +7,16 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from model_check.behaviour.endless import instances
-from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.progress import doing
-from model_check.explore import interpreter
-from model_check.explore.contract import Options, Outcome, end_after, ending_in_order
-from model_check.explore.liveness.graph import Graph, interpreted_graph
-from model_check.explore.liveness.lasso import replay, taken
-from model_check.explore.liveness.search import Search
-from model_check.explore.liveness.wanted import temporal
-from spec.language import Protocol
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options, Outcome, end_after, ending_in_order
+from ionian.model_check.explore.liveness.graph import Graph, interpreted_graph
+from ionian.model_check.explore.liveness.lasso import replay, taken
+from ionian.model_check.explore.liveness.search import Search
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.shared.process.progress import doing
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol
 
 
 def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...]) -> Outcome:
@@ -34,7 +34,7 @@ def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...])
         outcome = interpreter.explore(protocol, options)
         graph: Callable[[], Graph] = partial(interpreted_graph, protocol, fairness, limit_time)
     else:
-        from model_check.explore.native.searching.state_graph import GraphExplorer  # noqa: PLC0415  # only native runs need LLVM
+        from ionian.model_check.explore.native.searching.state_graph import GraphExplorer  # noqa: PLC0415  # only native runs need LLVM
 
         explorer = GraphExplorer(protocol, options, fairness)
         outcome, graph = explorer.run(), explorer.graph

@@ -8,7 +8,7 @@ that each edge leads to. Only states with `allowed[v] != 0` are visited.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Int32,
     Word,

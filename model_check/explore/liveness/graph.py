@@ -9,13 +9,13 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.endless import instances
-from model_check.behaviour.evaluation import attempts
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.liveness import cycles
-from model_check.explore.liveness.wanted import temporal
-from spec.language import Protocol, State
-from spec.language.errors import LeavesScope
+from ionian.model_check.explore.liveness import cycles
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.evaluation import attempts
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol, State
+from ionian.spec.language.errors import LeavesScope
 
 Numbers = npt.NDArray[np.signedinteger[Any]]
 

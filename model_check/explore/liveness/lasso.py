@@ -5,14 +5,14 @@ CPython takes the steps, and checks that the loop is fair.
 
 from __future__ import annotations
 
-from model_check.behaviour.evaluation import attempts, successors
-from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EngineError
-from model_check.explore.liveness.graph import Graph
-from model_check.explore.liveness.search import Path
-from spec.language import Protocol, State, Step
-from spec.language.errors import LeavesScope
+from ionian.model_check.explore.liveness.graph import Graph
+from ionian.model_check.explore.liveness.search import Path
+from ionian.model_check.shared.running.evaluation import attempts, successors
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language.errors import LeavesScope
 
 
 def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:

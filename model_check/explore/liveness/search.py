@@ -8,8 +8,8 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.liveness.graph import Graph, Numbers
+from ionian.model_check.explore.liveness.graph import Graph, Numbers
+from ionian.model_check.shared.running.fairness import Fairness
 
 Mask = npt.NDArray[np.bool_]
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.contract import Options
-from spec.language import IonianError, Protocol, ir
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import IonianError, Protocol, ir
 
 
 def temporal(protocol: Protocol) -> tuple[ir.Property, ...]:

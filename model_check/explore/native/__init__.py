@@ -76,9 +76,9 @@ Each of these parts imports only from those after it:
 
 import sys
 
-from model_check.explore.native.choice import explore, explore_for, source
-from model_check.explore.native.former_names import FormerNames
-from model_check.explore.native.searching.random_walks import walk
+from ionian.model_check.explore.native.choice import explore, explore_for, source
+from ionian.model_check.explore.native.former_names import FormerNames
+from ionian.model_check.explore.native.searching.random_walks import walk
 
 __all__ = ["explore", "explore_for", "source", "walk"]
 

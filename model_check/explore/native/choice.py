@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.boxes.program import BoxProgram
-from model_check.explore.native.boxes.search import BoxSearch
-from model_check.explore.native.covering.program import CoveringProgram
-from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.native.diagrams.handover import explore_with_diagrams
-from model_check.explore.native.diagrams.program import DiagramProgram
-from model_check.explore.native.diagrams.split import Unsuited
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.native.searching.engine import generating
-from model_check.explore.native.searching.explorer import Explorer
-from model_check.explore.native.searching.on_disk import SavedExplorer
-from model_check.explore.reduction.locality import NotLocal
-from model_check.explore.spelling.steps import respelled
-from spec.language import Protocol, State
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.native.boxes.program import BoxProgram
+from ionian.model_check.explore.native.boxes.search import BoxSearch
+from ionian.model_check.explore.native.covering.program import CoveringProgram
+from ionian.model_check.explore.native.covering.search import CoveringSearch
+from ionian.model_check.explore.native.diagrams.handover import explore_with_diagrams
+from ionian.model_check.explore.native.diagrams.program import DiagramProgram
+from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.searching.engine import generating
+from ionian.model_check.explore.native.searching.explorer import Explorer
+from ionian.model_check.explore.native.searching.on_disk import SavedExplorer
+from ionian.model_check.explore.reduction.locality import NotLocal
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.spec.language import Protocol, State
 
 
 def explore(protocol: Protocol, options: Options) -> Outcome:

@@ -9,16 +9,16 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.boxes.crew import Work
-from model_check.explore.native.boxes.search import BoxSearch
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.boxes.worker import BoxWorker, Page, Report, Task
-from model_check.explore.native.storing.table import Words
-from model_check.explore.parts import search
-from model_check.explore.parts.part import demand_versions, versions
-from spec.language import Protocol
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.native.boxes.crew import Work
+from ionian.model_check.explore.native.boxes.search import BoxSearch
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.boxes.worker import BoxWorker, Page, Report, Task
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.parts import search
+from ionian.model_check.explore.parts.part import demand_versions, versions
+from ionian.spec.language import Protocol
 
 _SLICES = 4
 """A worker idles while its report travels, so it reports less often than a thread."""

@@ -11,17 +11,17 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.extras import install_command
-from model_check.behaviour.progress import doing
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from model_check.behaviour.trace import Origin
-from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome, Stopped, WorkerLost
-from model_check.explore.parts.boxes import BoxPart, explore_boxes
-from model_check.explore.parts.part import Part
-from model_check.explore.parts.search import PATIENCE, PartsSearch
-from model_check.explore.spelling.steps import searched
-from spec.language import IonianError, Protocol
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Outcome, Stopped, WorkerLost
+from ionian.model_check.explore.parts.boxes import BoxPart, explore_boxes
+from ionian.model_check.explore.parts.part import Part
+from ionian.model_check.explore.parts.search import PATIENCE, PartsSearch
+from ionian.model_check.explore.spelling.steps import searched
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.model_check.shared.process.extras import install_command
+from ionian.model_check.shared.process.progress import doing
+from ionian.model_check.shared.running.trace import Origin
+from ionian.spec.language import IonianError, Protocol
 
 os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
 if not os.environ.get("RAY_ADDRESS"):

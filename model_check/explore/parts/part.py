@@ -12,21 +12,21 @@ from pathlib import Path
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.searching.late import LateExplorer, digest
-from model_check.explore.native.storing.chunks import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.searching.late import LateExplorer, digest
+from ionian.model_check.explore.native.storing.chunks import (
     FINGERPRINT,
     Chunk,
     Fingerprints,
     Links,
     Spilled,
 )
-from model_check.explore.native.storing.saved import Draft, File
-from model_check.explore.native.storing.table import Words
-from model_check.explore.native.storing.visited import SIEVE_BYTES, Visited, owners_of
-from spec.language import IonianError, Protocol
+from ionian.model_check.explore.native.storing.saved import Draft, File
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.native.storing.visited import SIEVE_BYTES, Visited, owners_of
+from ionian.spec.language import IonianError, Protocol
 
 Bits = npt.NDArray[np.uint8]
 

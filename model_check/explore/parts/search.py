@@ -12,11 +12,11 @@ from typing import Any
 
 import numpy as np
 
-from model_check.behaviour.wording import in_bytes
-from model_check.explore.contract import Options, Save, Stopped, WorkerLost, end_after
-from model_check.explore.native.searching.on_disk import Resumable
-from model_check.explore.parts.part import Share, Turn, dealt, versions
-from spec.language import Protocol
+from ionian.model_check.explore.contract import Options, Save, Stopped, WorkerLost, end_after
+from ionian.model_check.explore.native.searching.on_disk import Resumable
+from ionian.model_check.explore.parts.part import Share, Turn, dealt, versions
+from ionian.model_check.shared.words.wording import in_bytes
+from ionian.spec.language import Protocol
 
 _UNEVEN, _FEW = 1.1, 256
 """Parts are dealt anew if the largest has more states than the mean, by this factor and this

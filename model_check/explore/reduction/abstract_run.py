@@ -18,10 +18,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias
 
-from spec.language import Protocol, ir
-from spec.language.edge.flow import given, kept
-from spec.language.edge.steps import explicit
-from spec.language.types import (
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.flow import given, kept
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import (
     BOOL,
     BoolType,
     EnumType,

@@ -13,12 +13,12 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TypedDict
 
-from model_check.explore import cache
-from model_check.explore.reduction.abstract_run import Free
-from model_check.explore.reduction.dead_messages import Receipt, receipts
-from model_check.explore.spec_digest import spec_digest
-from spec.language import Protocol, ir
-from spec.language.types import Type, closure
+from ionian.model_check.explore import cache
+from ionian.model_check.explore.reduction.abstract_run import Free
+from ionian.model_check.explore.reduction.dead_messages import Receipt, receipts
+from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import Type, closure
 
 WORTH_KEEPING = 0.1
 """Tables that take fewer seconds are made again."""

@@ -13,11 +13,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.explore.reduction.monotone import reads
-from model_check.explore.spelling.copying import Copier, is_total, with_parts
-from model_check.explore.spelling.sets import TRUE, negated
-from spec.language import ir
-from spec.language.types import BOOL, RecordType, SetType
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.model_check.explore.spelling.copying import Copier, is_total, with_parts
+from ionian.model_check.explore.spelling.sets import TRUE, negated
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, RecordType, SetType
 
 _MOST_CASES = 64
 

@@ -10,10 +10,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.explore.reduction.monotone import ranges_over, reads
-from spec.language import IonianError, ir
-from spec.language.errors import is_shipped
-from spec.language.types import KeyType
+from ionian.model_check.explore.reduction.monotone import ranges_over, reads
+from ionian.spec.language import IonianError, ir
+from ionian.spec.language.errors import is_shipped
+from ionian.spec.language.types import KeyType
 
 Term = tuple[str, ...]
 """An expression that names one node throughout: a parameter or a bound name, then some fields."""

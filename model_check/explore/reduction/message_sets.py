@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.explore.contract import Options
-from model_check.explore.reduction.findings import against, finding_of
-from model_check.explore.reduction.monotone import other_reads, reads
-from spec.language import ir
-from spec.language.types import RecordType, SetType
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.reduction.findings import against, finding_of
+from ionian.model_check.explore.reduction.monotone import other_reads, reads
+from ionian.spec.language import ir
+from ionian.spec.language.types import RecordType, SetType
 
 _PROVABLE = "add the invariants from which Z3 can show that each step keeps it"
 _APART = "check it alone in a small scope, and name the other properties with --property"

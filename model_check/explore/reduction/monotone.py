@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from spec.language import ir
-from spec.language.types import SetType
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
 
 
 def reads(*nodes: object) -> set[str]:

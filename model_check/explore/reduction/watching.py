@@ -22,7 +22,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-from model_check.explore.reduction.abstract_run import (
+from ionian.model_check.explore.reduction.abstract_run import (
     UNKNOWN,
     Cell,
     Free,
@@ -30,18 +30,18 @@ from model_check.explore.reduction.abstract_run import (
     World,
     values,
 )
-from model_check.explore.reduction.dead_messages import (
+from ionian.model_check.explore.reduction.dead_messages import (
     LIVE,
     MOST_MESSAGES,
     Receipt,
     Situations,
     Tabulation,
 )
-from model_check.explore.reduction.findings import Case, Cases, finding_of, set_of
-from model_check.explore.reduction.monotone import growing_sets
-from spec.language import Protocol, Scope, ir
-from spec.language.live.reading import until_read_again
-from spec.language.types import RecordType, SetType, is_ordered
+from ionian.model_check.explore.reduction.findings import Case, Cases, finding_of, set_of
+from ionian.model_check.explore.reduction.monotone import growing_sets
+from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language.live.reading import until_read_again
+from ionian.spec.language.types import RecordType, SetType, is_ordered
 
 NODE = ("node",)
 """The parameter of a `Watch`."""

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
 from typing import Any, TypeVar
 
-from spec.language import ir
+from ionian.spec.language import ir
 
 T = TypeVar("T")
 _BINDING = (ir.Binder, ir.Let, ir.LetIn)

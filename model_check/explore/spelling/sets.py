@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any
 
-from model_check.explore.spelling.copying import Copier, is_total, with_parts
-from spec.language import ir
-from spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
+from ionian.model_check.explore.spelling.copying import Copier, is_total, with_parts
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 
 _MOST_IN_A_WORD = 60
 TRUE = ir.Const(type=BOOL, value=True)

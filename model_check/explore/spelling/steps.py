@@ -6,12 +6,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from model_check.behaviour.history import without_history
-from model_check.explore.contract import Options
-from model_check.explore.spelling.copying import ReadBefore, is_total, uses, with_parts
-from model_check.explore.spelling.sets import Sets, Source, joined
-from spec.language import Protocol, ir
-from spec.language.types import BOOL, SetType
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.spelling.copying import ReadBefore, is_total, uses, with_parts
+from ionian.model_check.explore.spelling.sets import Sets, Source, joined
+from ionian.model_check.shared.running.history import without_history
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import BOOL, SetType
 
 Body = tuple[ir.Statement, ...]
 

@@ -12,11 +12,11 @@ from dataclasses import replace
 
 import z3
 
-from model_check.prove.definedness import DEFINED
-from model_check.prove.finite_models import SmallStep
-from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, Query
-from model_check.prove.prover import Discharge, Limits, Prover, Support
-from spec.language import Protocol
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.finite_models import SmallStep
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation, Query
+from ionian.model_check.prove.prover import Discharge, Limits, Prover, Support
+from ionian.spec.language import Protocol
 
 TEMPLATE_SPEEDUP = 6
 """The solver's time for a template is divided by this. Most fail, and would use all the time."""

@@ -7,16 +7,16 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.deadline import check_deadline
-from model_check.behaviour.evaluation import guarded, successors
-from model_check.infer.candidates.houdini import Houdini
-from model_check.infer.candidates.templates import Template, templates
-from model_check.infer.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_texts
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import obligations_of
-from model_check.prove.prover import Discharge, Limits
-from model_check.prove.switched_off import provable_part
-from spec.language import Protocol, Scope, State, ir
+from ionian.model_check.infer.candidates.houdini import Houdini
+from ionian.model_check.infer.candidates.templates import Template, templates
+from ionian.model_check.infer.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_texts
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.prover import Discharge, Limits
+from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.model_check.shared.running.evaluation import guarded, successors
+from ionian.spec.language import Protocol, Scope, State, ir
 
 _STATES = 2_000
 """The number of reachable states that are checked before the solver is used."""

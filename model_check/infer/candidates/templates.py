@@ -13,8 +13,16 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from spec.language import Protocol, ir
-from spec.language.types import BoolType, EnumType, OptionType, RecordType, SetType, SortType, Type
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import (
+    BoolType,
+    EnumType,
+    OptionType,
+    RecordType,
+    SetType,
+    SortType,
+    Type,
+)
 
 _LITERALS = 3
 _MOST_CLAUSES = 2_000

@@ -5,16 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
-from model_check.infer.language.formulas import (
+from ionian.model_check.infer.language.formulas import (
     for_a_quorum,
     joined,
     negated,
     over_sort,
     quantified,
 )
-from model_check.infer.language.predicates import Kind, Predicate
-from spec.language import ir
-from spec.language.types import SortType
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.spec.language import ir
+from ionian.spec.language.types import SortType
 
 
 @dataclass(frozen=True)

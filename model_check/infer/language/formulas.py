@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import fields, replace
 from typing import TypeVar, cast
 
-from spec.language import ir
-from spec.language.types import BOOL, SetType, SortType, Type
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SetType, SortType, Type
 
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
 _PARTS = (ir.Expr, ir.Binder, ir.Domain)

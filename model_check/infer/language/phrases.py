@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from model_check.infer.language.formulas import (
+from ionian.model_check.infer.language.formulas import (
     joined,
     names_in,
     parameter,
@@ -17,9 +17,9 @@ from model_check.infer.language.formulas import (
     split,
     substituted,
 )
-from model_check.infer.language.predicates import Kind, Predicate
-from spec.language import ir
-from spec.language.types import BOOL, SetType, SortType, closure
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SetType, SortType, closure
 
 _MOST_PARAMETERS = 4
 

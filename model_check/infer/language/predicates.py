@@ -7,7 +7,7 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from model_check.infer.language.formulas import (
+from ionian.model_check.infer.language.formulas import (
     compare,
     for_a_quorum,
     is_there,
@@ -17,8 +17,8 @@ from model_check.infer.language.formulas import (
     quantified,
     substituted,
 )
-from spec.language import ir
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.types import (
     BOOL,
     BoolType,
     EnumType,

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from model_check.infer.language.clauses import Clause, Literal, Witness
-from model_check.infer.language.formulas import (
+from ionian.model_check.infer.language.clauses import Clause, Literal, Witness
+from ionian.model_check.infer.language.formulas import (
     compare,
     is_there,
     joined,
@@ -21,9 +21,9 @@ from model_check.infer.language.formulas import (
     split,
     substituted,
 )
-from model_check.infer.language.predicates import MEMBER, Kind
-from spec.language import ir
-from spec.language.types import BOOL, RecordType, Type
+from ionian.model_check.infer.language.predicates import MEMBER, Kind
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, RecordType, Type
 
 
 def readable(clause: Clause) -> ir.Expr:

@@ -6,9 +6,9 @@ import itertools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from spec.language import Protocol, ir
-from spec.language.switches import is_switch
-from spec.language.types import EnumType, RecordType, SetType, SortType, Type
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.switches import is_switch
+from ionian.spec.language.types import EnumType, RecordType, SetType, SortType, Type
 
 _CHOICE, _OR, _AND, _NOT, _COMPARISON, _OPERATION, _ATOM = range(7)
 """How tightly an expression binds."""

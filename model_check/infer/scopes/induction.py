@@ -10,16 +10,16 @@ from typing import TypeAlias
 import numpy as np
 import z3
 
-from model_check.behaviour.deadline import check_deadline
-from model_check.bounded import circuit as sat
-from model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
-from model_check.bounded.refinement import Abstraction
-from model_check.explore.interpreter import RefinementMapping
-from model_check.infer.language.clauses import Clause, Literal, Variable, Witness
-from model_check.infer.scopes.instance import Instance
-from model_check.infer.scopes.lanes import Bits
-from model_check.prove.definedness import DEFINED
-from spec.language import ir
+from ionian.model_check.bounded import circuit as sat
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
+from ionian.model_check.bounded.refinement import Abstraction
+from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.infer.language.clauses import Clause, Literal, Variable, Witness
+from ionian.model_check.infer.scopes.instance import Instance
+from ionian.model_check.infer.scopes.lanes import Bits
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.spec.language import ir
 
 Goal: TypeAlias = str | Clause
 """What must be shown: a clause, or by its name a property, a mapping or `defined`."""

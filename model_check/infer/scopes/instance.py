@@ -10,12 +10,11 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from model_check.behaviour.evaluation import guarded
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import FALSE, TRUE, Literal
-from model_check.bounded.expressions import Evaluator
-from model_check.bounded.steps import Choice, Encoder
-from model_check.bounded.values import (
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.expressions import Evaluator
+from ionian.model_check.bounded.steps import Choice, Encoder
+from ionian.model_check.bounded.values import (
     Element,
     Entries,
     Mask,
@@ -26,11 +25,12 @@ from model_check.bounded.values import (
     Value,
     Variables,
 )
-from model_check.infer.language import clauses
-from model_check.infer.language.predicates import Predicate
-from model_check.infer.scopes.lanes import Bits, Gates, Lanes, to_numbers
-from spec.language import Protocol, ir
-from spec.language.types import SortType
+from ionian.model_check.infer.language import clauses
+from ionian.model_check.infer.language.predicates import Predicate
+from ionian.model_check.infer.scopes.lanes import Bits, Gates, Lanes, to_numbers
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import SortType
 
 MOST_MEMBERS = 1024
 """A set may have this many possible members. Each is one bit of a state."""

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 import numpy as np
 from numpy.typing import NDArray
 
-from model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
 
 Bits = NDArray[np.bool_]
 

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from model_check.infer.language.clauses import Clause, Literal, Variable, Witness
-from model_check.infer.scopes.instance import Instance, Numbers
-from model_check.infer.scopes.lanes import Bits, to_words
+from ionian.model_check.infer.language.clauses import Clause, Literal, Variable, Witness
+from ionian.model_check.infer.scopes.instance import Instance, Numbers
+from ionian.model_check.infer.scopes.lanes import Bits, to_words
 
 Words = NDArray[np.uint64]
 _FIRST_BLOCK, _LARGEST_BLOCK = 1024, 16384

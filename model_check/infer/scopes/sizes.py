@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from model_check.bounded.values import Domains
-from model_check.infer.scopes.instance import MOST_MEMBERS
-from spec.language import Protocol, Scope, ir
-from spec.language.context import QuorumSystem
-from spec.language.types import SetType, closure
-from spec.quorums import explicit
+from ionian.model_check.bounded.values import Domains
+from ionian.model_check.infer.scopes.instance import MOST_MEMBERS
+from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.types import SetType, closure
+from ionian.spec.quorums import explicit
 
 Sizes = dict[str, int]
 Systems = dict[str, QuorumSystem]

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
-from model_check.infer.language.predicates import Predicate
-from model_check.infer.scopes.induction import Induction
-from model_check.infer.scopes.instance import Instance
-from model_check.infer.scopes.samples import blocks_of
-from model_check.infer.scopes.walks import Walker
-from spec.language import Protocol
+from ionian.model_check.infer.language.predicates import Predicate
+from ionian.model_check.infer.scopes.induction import Induction
+from ionian.model_check.infer.scopes.instance import Instance
+from ionian.model_check.infer.scopes.samples import blocks_of
+from ionian.model_check.infer.scopes.walks import Walker
+from ionian.spec.language import Protocol
 
 _WALKS, _ROUNDS, _MOST_STATES = 4096, 32, 60_000
 

@@ -6,9 +6,9 @@ import random
 
 import numpy as np
 
-from model_check.behaviour.deadline import check_deadline
-from model_check.infer.scopes.instance import Instance
-from model_check.infer.scopes.lanes import Bits, Gates, Lanes, to_numbers, to_states
+from ionian.model_check.infer.scopes.instance import Instance
+from ionian.model_check.infer.scopes.lanes import Bits, Gates, Lanes, to_numbers, to_states
+from ionian.model_check.shared.process.deadline import check_deadline
 
 _STEPS = 3
 """The steps of a round."""

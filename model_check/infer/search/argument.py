@@ -5,9 +5,9 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Sequence
 
-from model_check.infer.language.clauses import Clause
-from model_check.infer.scopes.induction import Counterexample, Goal, Preserved, goals_of
-from model_check.infer.scopes.small_scope import SmallScope
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.scopes.induction import Counterexample, Goal, Preserved, goals_of
+from ionian.model_check.infer.scopes.small_scope import SmallScope
 
 Remedy = Callable[[SmallScope, Goal, Counterexample], bool]
 """Answers a counterexample with a new candidate, or drops its goal. False to give up."""

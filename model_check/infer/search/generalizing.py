@@ -6,9 +6,9 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import replace
 
-from model_check.infer.language.clauses import Clause, Literal, Variable
-from model_check.infer.language.predicates import Kind
-from model_check.infer.scopes.samples import Samples
+from ionian.model_check.infer.language.clauses import Clause, Literal, Variable
+from ionian.model_check.infer.language.predicates import Kind
+from ionian.model_check.infer.scopes.samples import Samples
 
 _MOST_VARIABLES, _MOST_USES = 7, 6
 _FIRST_NEW = 10

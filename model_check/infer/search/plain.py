@@ -14,18 +14,18 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from model_check.infer.language.clauses import Clause
-from model_check.infer.language.predicates import Kind, Predicate
-from model_check.infer.scopes.lanes import Bits, mask_of, to_words
-from model_check.infer.scopes.samples import Point, Samples
-from model_check.infer.search.vocabulary import (
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.model_check.infer.scopes.lanes import Bits, mask_of, to_words
+from ionian.model_check.infer.scopes.samples import Point, Samples
+from ionian.model_check.infer.search.vocabulary import (
     Vocabulary,
     all_choices,
     atoms_of,
     completed,
     variables_of,
 )
-from spec.language.types import SortType
+from ionian.spec.language.types import SortType
 
 _FIRST_ROWS, _NEAR, _DRAWN, _KEPT = 64, 48, 12, 2
 """The rows to begin with; the nearest rows that are listed; the refutations drawn, and kept."""

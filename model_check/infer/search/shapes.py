@@ -7,14 +7,14 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from model_check.infer.language.clauses import Clause
-from model_check.infer.language.predicates import Kind, Predicate
-from model_check.infer.scopes.samples import Point, Samples
-from model_check.infer.search.generalizing import generalized
-from model_check.infer.search.plain import PlainClauses
-from model_check.infer.search.witnessed import WitnessedClauses
-from spec.language import ir
-from spec.language.types import SortType
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.model_check.infer.scopes.samples import Point, Samples
+from ionian.model_check.infer.search.generalizing import generalized
+from ionian.model_check.infer.search.plain import PlainClauses
+from ionian.model_check.infer.search.witnessed import WitnessedClauses
+from ionian.spec.language import ir
+from ionian.spec.language.types import SortType
 
 Finder = PlainClauses | WitnessedClauses
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from model_check.infer.language.clauses import Clause
-from model_check.infer.scopes.induction import Counterexample, Goal
-from model_check.infer.scopes.small_scope import SmallScope
-from model_check.infer.search.argument import Argument
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.scopes.induction import Counterexample, Goal
+from ionian.model_check.infer.scopes.small_scope import SmallScope
+from ionian.model_check.infer.search.argument import Argument
 
 
 def simplified(argument: Argument, should_stop: Callable[[], bool]) -> Argument:

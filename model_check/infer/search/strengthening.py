@@ -14,13 +14,13 @@ from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from model_check.infer.language.clauses import Clause
-from model_check.infer.language.predicates import Kind, Predicate
-from model_check.infer.scopes.induction import Counterexample, Goal
-from model_check.infer.scopes.samples import Point, Samples, blocks_of
-from model_check.infer.scopes.small_scope import SmallScope
-from model_check.infer.search.argument import Argument
-from model_check.infer.search.shapes import Separator
+from ionian.model_check.infer.language.clauses import Clause
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.model_check.infer.scopes.induction import Counterexample, Goal
+from ionian.model_check.infer.scopes.samples import Point, Samples, blocks_of
+from ionian.model_check.infer.scopes.small_scope import SmallScope
+from ionian.model_check.infer.search.argument import Argument
+from ionian.model_check.infer.search.shapes import Separator
 
 _WALKS, _ROUNDS = 512, 10
 """The walks from a state that no clause excludes."""

@@ -8,11 +8,11 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import numpy as np
 
-from model_check.infer.language.clauses import Literal, Variable
-from model_check.infer.language.predicates import Kind, Predicate
-from model_check.infer.scopes.instance import Instance, Numbers
-from model_check.infer.scopes.samples import Point
-from spec.language.types import SortType
+from ionian.model_check.infer.language.clauses import Literal, Variable
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.model_check.infer.scopes.instance import Instance, Numbers
+from ionian.model_check.infer.scopes.samples import Point
+from ionian.spec.language.types import SortType
 
 
 def variables_of(counts: Mapping[SortType, int]) -> list[Variable]:

@@ -13,19 +13,19 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from model_check.infer.language.clauses import Clause, Variable, Witness
-from model_check.infer.language.predicates import Kind, Predicate
-from model_check.infer.scopes.instance import Numbers
-from model_check.infer.scopes.lanes import Bits, mask_of
-from model_check.infer.scopes.samples import Point, Samples
-from model_check.infer.search.vocabulary import (
+from ionian.model_check.infer.language.clauses import Clause, Variable, Witness
+from ionian.model_check.infer.language.predicates import Kind, Predicate
+from ionian.model_check.infer.scopes.instance import Numbers
+from ionian.model_check.infer.scopes.lanes import Bits, mask_of
+from ionian.model_check.infer.scopes.samples import Point, Samples
+from ionian.model_check.infer.search.vocabulary import (
     Vocabulary,
     all_choices,
     atoms_of,
     completed,
     variables_of,
 )
-from spec.language.types import SortType
+from ionian.spec.language.types import SortType
 
 _PARTS = (Kind.RELATION, Kind.COMPARISON, Kind.ORDER)
 _FIRST_ROWS, _DRAWN = 64, 4

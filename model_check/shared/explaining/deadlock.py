@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from model_check.behaviour.edge import guard_follows_store, sorts_passed
-from model_check.behaviour.evaluation import DEADLOCK, may_end, outcome
-from model_check.behaviour.explain import Explanation, shown_place
-from model_check.behaviour.refusal import nearest_of
-from spec.language import NotEnabled, Protocol, State, Step, ir
-from spec.language.edge.running import UNDEFINED
-from spec.language.errors import LeavesScope
-from spec.language.values import SparseMap
+from ionian.model_check.shared.explaining.explain import Explanation, shown_place
+from ionian.model_check.shared.explaining.refusal import nearest_of
+from ionian.model_check.shared.running.edge import guard_follows_store, sorts_passed
+from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end, outcome
+from ionian.spec.language import NotEnabled, Protocol, State, Step, ir
+from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language.values import SparseMap
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:

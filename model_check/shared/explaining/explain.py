@@ -17,13 +17,13 @@ from functools import cached_property, lru_cache
 from types import CodeType
 from typing import Any
 
-from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
-from spec.language import Protocol, State
-from spec.language.context import activate
-from spec.language.errors import short_path
-from spec.language.live.functions import Definition, name_after_super
-from spec.language.live.reading import reading_of
-from spec.language.values import Undefined, show, sort_key
+from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
+from ionian.spec.language import Protocol, State
+from ionian.spec.language.context import activate
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.live.functions import Definition, name_after_super
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.values import Undefined, show, sort_key
 
 
 @dataclass(frozen=True)

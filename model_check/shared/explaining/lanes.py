@@ -13,16 +13,16 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour.rule_notes import rule_notes
-from model_check.behaviour.senders import senders
-from model_check.behaviour.switches import switched_off_values
-from model_check.behaviour.trace import Trace
-from spec.language import Protocol, State, Step, ir
-from spec.language.captions import write_caption
-from spec.language.context import activate
-from spec.language.source import sources_of
-from spec.language.types import BOOL, EnumType, SetType, SortType
-from spec.language.values import elements, show
+from ionian.model_check.shared.explaining.rule_notes import rule_notes
+from ionian.model_check.shared.explaining.senders import senders
+from ionian.model_check.shared.running.switches import switched_off_values
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language.captions import write_caption
+from ionian.spec.language.context import activate
+from ionian.spec.language.source import sources_of
+from ionian.spec.language.types import BOOL, EnumType, SetType, SortType
+from ionian.spec.language.values import elements, show
 
 
 @dataclass(frozen=True)

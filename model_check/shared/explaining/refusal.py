@@ -18,8 +18,7 @@ from itertools import islice
 from types import TracebackType
 from typing import Any
 
-from model_check.behaviour.evaluation import BOUNDLESS, guarded, in_scope, outcome
-from model_check.behaviour.explain import (
+from ionian.model_check.shared.explaining.explain import (
     Focus,
     body_of,
     evaluate,
@@ -30,15 +29,16 @@ from model_check.behaviour.explain import (
     text_of,
     with_super,
 )
-from spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
-from spec.language.choices import initial_choices
-from spec.language.context import activate
-from spec.language.errors import EmptyChannel, LeavesScope
-from spec.language.live.reading import reading_of, until_read_again
-from spec.language.source import module_tree
-from spec.language.types import BOOL
-from spec.language.values import require, show, sort_key
-from spec.language.values.sorts import Undefined
+from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_scope, outcome
+from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
+from ionian.spec.language.choices import initial_choices
+from ionian.spec.language.context import activate
+from ionian.spec.language.errors import EmptyChannel, LeavesScope
+from ionian.spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language.source import module_tree
+from ionian.spec.language.types import BOOL
+from ionian.spec.language.values import require, show, sort_key
+from ionian.spec.language.values.sorts import Undefined
 
 _SHOWN_MEMBERS = 6
 _TRIED_CHOICES = 1000

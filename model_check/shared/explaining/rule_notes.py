@@ -10,12 +10,12 @@ import re
 from collections.abc import Iterator
 from dataclasses import is_dataclass
 
-from model_check.behaviour.explain import Focus, condition_of, evaluate, parts_of
-from model_check.behaviour.refusal import Refusal, false_helpers, refusal
-from model_check.behaviour.trace import Trace
-from spec.language import Map, Protocol, State, Step
-from spec.language.values import show, sort_key
-from spec.language.values.sorts import Undefined
+from ionian.model_check.shared.explaining.explain import Focus, condition_of, evaluate, parts_of
+from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, refusal
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Map, Protocol, State, Step
+from ionian.spec.language.values import show, sort_key
+from ionian.spec.language.values.sorts import Undefined
 
 _MOST = 2
 """The greatest number of differences in a note."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from model_check.behaviour.trace import Trace
-from spec.language import Map, Protocol, Seq, State, Step, ir
-from spec.language.values import ChannelSlot
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Map, Protocol, Seq, State, Step, ir
+from ionian.spec.language.values import ChannelSlot
 
 
 def senders(protocol: Protocol, trace: Trace) -> dict[int, int]:

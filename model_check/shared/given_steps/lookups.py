@@ -13,8 +13,8 @@ import functools
 from collections.abc import Callable, Iterator, Mapping
 from itertools import takewhile
 
-from spec.language import Protocol
-from spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language import Protocol
+from ionian.spec.language.live.reading import reading_of, until_read_again
 
 
 class _Rewritten:

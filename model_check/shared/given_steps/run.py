@@ -13,10 +13,9 @@ from dataclasses import dataclass
 from operator import is_
 from typing import Any
 
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.lookups import with_lookups
-from model_check.behaviour.refusal import Refusal, invalid_argument, refusal
-from model_check.behaviour.run_values import (
+from ionian.model_check.shared.explaining.refusal import Refusal, invalid_argument, refusal
+from ionian.model_check.shared.given_steps.lookups import with_lookups
+from ionian.model_check.shared.given_steps.run_values import (
     ADDED,
     FOUND,
     WHOLE,
@@ -30,12 +29,13 @@ from model_check.behaviour.run_values import (
     live,
     undo,
 )
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import Map, NotEnabled, Protocol, State, Step, ir
-from spec.language.context import activate, active
-from spec.language.edge.running import UNDEFINED
-from spec.language.types import EnumType, SortType
-from spec.language.values import SparseMap, elements, quorums
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Map, NotEnabled, Protocol, State, Step, ir
+from ionian.spec.language.context import activate, active
+from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.types import EnumType, SortType
+from ionian.spec.language.values import SparseMap, elements, quorums
 
 _STEP_ENDS: Change = ("", None, None)
 _LARGE_SET = 200

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection
 from enum import Enum
 
-from model_check.behaviour.inputs.file import InputFile
+from ionian.model_check.shared.inputs.file import InputFile
 
 
 class Format(Enum):

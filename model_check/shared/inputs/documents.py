@@ -10,7 +10,7 @@ import json
 import re
 from collections.abc import Iterator
 
-from model_check.behaviour.input_lines import BadLine
+from ionian.model_check.shared.inputs.input_lines import BadLine
 
 BEGINNING = re.compile(r'(?:[^{\n]*\n)*?[ \t]*\[\s*\{\s*"|\s*\{[ \t\r]*\n\s*"')
 """Other output, such as a comment, may stand before an array."""

@@ -15,16 +15,16 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.input_lines import (
+from ionian.model_check.shared.inputs.documents import BEGINNING, Document
+from ionian.model_check.shared.inputs.input_lines import (
     LONGEST_LINE,
     BadLine,
     InputError,
     at_its_place,
     quoted,
 )
-from model_check.behaviour.inputs.documents import BEGINNING, Document
-from model_check.behaviour.wording import abridged, counted, listed
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import abridged, counted, listed
 
 if TYPE_CHECKING:
     from _typeshed import WriteableBuffer

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 LONGEST_LINE = 1 << 20
 """In bytes."""

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 
-from model_check.behaviour.input_lines import BadLine, strict_json
-from model_check.behaviour.inputs.file import InputFile, check_text
+from ionian.model_check.shared.inputs.file import InputFile, check_text
+from ionian.model_check.shared.inputs.input_lines import BadLine, strict_json
 
 Fields: TypeAlias = dict[str, Any]
 T = TypeVar("T")

@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterable
 from difflib import SequenceMatcher
 from typing import Any
 
-from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.behaviour.inputs.log_lines import Fields
+from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
+from ionian.model_check.shared.inputs.log_lines import Fields
 
 NOTE = "note"
 """A field for the user's own data."""

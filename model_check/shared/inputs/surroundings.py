@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.behaviour.inputs.log_lines import Enclosed, Fields
-from model_check.behaviour.inputs.spelling import NOTE, known_fields
+from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
+from ionian.model_check.shared.inputs.log_lines import Enclosed, Fields
+from ionian.model_check.shared.inputs.spelling import NOTE, known_fields
 
 ENCLOSING = "(enclosing field)"
 """Stands among the other fields for the name under which a record is logged."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from spec.language import ir
+from ionian.spec.language import ir
 
 _SURELY_FITS = 60
 """If the stack ends at a spec that is no deeper, that is a bug of Ionian."""

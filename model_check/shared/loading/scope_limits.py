@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from spec.language import Protocol, Scope, ir
-from spec.language.errors import IonianError, ScopeError
-from spec.language.protocol import refresh
-from spec.quorums import majorities
+from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language.errors import IonianError, ScopeError
+from ionian.spec.language.protocol import refresh
+from ionian.spec.quorums import majorities
 
 LARGEST_WITH_QUORUMS = 24
 """Such a sort has 2.5 million least majorities, which take gigabytes.

@@ -20,8 +20,8 @@ from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from types import ModuleType
 
-from spec.language.live.bytecode import is_library
-from spec.language.source import read_text, top_level, tree_of_text
+from ionian.spec.language.live.bytecode import is_library
+from ionian.spec.language.source import read_text, top_level, tree_of_text
 
 OWN_PACKAGES = ("spec", "proofs", "impl", "conformance")
 

@@ -8,11 +8,11 @@ import traceback
 from pathlib import Path
 from typing import Any
 
-import spec
-from model_check.behaviour.spec_modules import OWN_PACKAGES, import_file
-from spec.language import IonianError, Protocol, SpecError
-from spec.language.errors import did_you_mean, nearest_or
-from spec.language.protocol import refresh
+from ionian import spec
+from ionian.model_check.shared.loading.spec_modules import OWN_PACKAGES, import_file
+from ionian.spec.language import IonianError, Protocol, SpecError
+from ionian.spec.language.errors import did_you_mean, nearest_or
+from ionian.spec.language.protocol import refresh
 
 GROUPS = {
     "Start here": {

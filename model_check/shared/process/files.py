@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from spec.language import IonianError
+from ionian.spec.language import IonianError
 
 
 @contextmanager

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.wording import listed
-from spec.language import Protocol, ir
-from spec.language.edge.flow import continued, sort_of_sum
-from spec.language.edge.steps import explicit
-from spec.language.types import SortType, Type, closure, is_ordered
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import listed
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.flow import continued, sort_of_sum
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import SortType, Type, closure, is_ordered
 
 
 def guard_follows_store(protocol: ir.ProtocolIR, action: ir.Action) -> bool:

@@ -6,12 +6,12 @@ import itertools
 from dataclasses import dataclass
 from typing import Any
 
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.history import unread_history
-from model_check.behaviour.trace import Trace
-from spec.language import Protocol, State, ir
-from spec.language.context import activate
-from spec.language.types import elements_of
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.history import unread_history
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, State, ir
+from ionian.spec.language.context import activate
+from ionian.spec.language.types import elements_of
 
 
 @dataclass(frozen=True)

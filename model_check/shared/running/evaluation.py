@@ -17,9 +17,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import spec.language
-from model_check.behaviour.edge import history_as_bound
-from spec.language import (
+import ionian.spec.language
+from ionian.model_check.shared.running.edge import history_as_bound
+from ionian.spec.language import (
     Map,
     NotEnabled,
     Ordered,
@@ -33,9 +33,9 @@ from spec.language import (
     Window,
     ir,
 )
-from spec.language.edge.running import UNDEFINED
-from spec.language.protocol import kind_names, with_variables_of, within_scope
-from spec.language.types import (
+from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.protocol import kind_names, with_variables_of, within_scope
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -48,9 +48,9 @@ from spec.language.types import (
     WindowType,
     elements_of,
 )
-from spec.language.values import SparseMap, Undefined, show
+from ionian.spec.language.values import SparseMap, Undefined, show
 
-_LANGUAGE = Path(spec.language.__file__).parent
+_LANGUAGE = Path(ionian.spec.language.__file__).parent
 _OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edge")
 """The folders whose lines an error of a spec never names."""
 

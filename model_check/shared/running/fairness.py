@@ -15,11 +15,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
-from spec.language import Protocol, SpecError, Step, ir
-from spec.language.errors import nearest_or
-from spec.language.live.reading import reading_of
-from spec.language.types import Type, elements_of
-from spec.language.values import show, sort_key
+from ionian.spec.language import Protocol, SpecError, Step, ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.types import Type, elements_of
+from ionian.spec.language.values import show, sort_key
 
 _FORMS = 'write "action", "action(parameter)" or "one_action or another"'
 

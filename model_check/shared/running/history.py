@@ -27,14 +27,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from model_check.behaviour.effects import writes
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import Protocol, State, Step, ir
-from spec.language.errors import HistoryOverflow
-from spec.language.live.reading import reading_of
-from spec.language.local_names import names_set_by
-from spec.language.protocol import Overgrown
+from ionian.model_check.shared.running.effects import writes
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language.errors import HistoryOverflow
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.local_names import names_set_by
+from ionian.spec.language.protocol import Overgrown
 
 
 def unread_history(

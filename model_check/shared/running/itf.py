@@ -20,12 +20,23 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any, TypeAlias
 
-from model_check.behaviour.edge import growing_history
-from model_check.behaviour.evaluation import BOUNDLESS, in_scope
-from model_check.behaviour.trace import Origin, Trace
-from spec.former_names import present_name
-from spec.language import IonianError, Map, Ordered, Protocol, Scope, Seq, Sort, State, Step, Window
-from spec.language.types import (
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.shared.running.edge import growing_history
+from ionian.model_check.shared.running.evaluation import BOUNDLESS, in_scope
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import (
+    IonianError,
+    Map,
+    Ordered,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    State,
+    Step,
+    Window,
+)
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -37,7 +48,7 @@ from spec.language.types import (
     Type,
     WindowType,
 )
-from spec.language.values import SparseMap, sort_key
+from ionian.spec.language.values import SparseMap, sort_key
 
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from model_check.behaviour.caveats import Caveat, naming
-from model_check.behaviour.evaluation import guarded
-from model_check.behaviour.trace import switch_option
-from spec.language import Protocol, ScopeError, State, ir
-from spec.language.live.reading import reading_of
-from spec.language.protocol import with_variables_of
-from spec.language.switches import switches_until
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.trace import switch_option
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, ScopeError, State, ir
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.protocol import with_variables_of
+from ionian.spec.language.switches import switches_until
 
 
 def switches_off(protocol: Protocol) -> tuple[Caveat, ...]:

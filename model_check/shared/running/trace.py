@@ -11,12 +11,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from model_check.behaviour.evaluation import guarded, successors
-from model_check.behaviour.shown import Shown
-from spec.language import IonianError, Protocol, Scope, State, Step
-from spec.language.errors import InternalError
-from spec.language.protocol import kind_names
-from spec.quorums import majorities
+from ionian.model_check.shared.running.evaluation import guarded, successors
+from ionian.model_check.shared.words.shown import Shown
+from ionian.spec.language import IonianError, Protocol, Scope, State, Step
+from ionian.spec.language.errors import InternalError
+from ionian.spec.language.protocol import kind_names
+from ionian.spec.quorums import majorities
 
 
 @dataclass(frozen=True)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from model_check.behaviour.caveats import Caveat, naming, obstacle
-from model_check.behaviour.wording import counted
-from spec.language import Scope
+from ionian.model_check.shared.words.caveats import Caveat, naming, obstacle
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import Scope
 
 NO_PROPERTY = "no property was checked"
 NO_CHANGE = Caveat("never_reached", "no step changes the state")

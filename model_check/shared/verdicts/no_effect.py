@@ -12,15 +12,15 @@ import re
 from collections.abc import Iterator, Sequence
 from types import FunctionType
 
-from model_check.behaviour.caveats import Caveat, naming
-from spec.language import Protocol, ir
-from spec.language.live.functions import names_of
-from spec.language.live.marks import mark_of
-from spec.language.live.members import owners_of
-from spec.language.live.reading import Reading, reading_of
-from spec.language.progress_marks import StageMark
-from spec.language.source import find_class_text
-from spec.language.types import SetType
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.functions import names_of
+from ionian.spec.language.live.marks import mark_of
+from ionian.spec.language.live.members import owners_of
+from ionian.spec.language.live.reading import Reading, reading_of
+from ionian.spec.language.progress_marks import StageMark
+from ionian.spec.language.source import find_class_text
+from ionian.spec.language.types import SetType
 
 _SETTINGS = [name for name in Protocol.__annotations__ if name not in ("ir", "syntax_tree")]
 

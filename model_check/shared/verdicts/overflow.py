@@ -11,13 +11,18 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
-from model_check.behaviour.edge import history_as_bound
-from model_check.behaviour.evaluation import ill_typed
-from model_check.behaviour.history import projected, unread_history, with_history, without_history
-from model_check.behaviour.trace import Origin, Trace
-from model_check.behaviour.verdict import EngineResult
-from spec.language import IonianError, Protocol, ir
-from spec.language.errors import HistoryOverflow, short_path
+from ionian.model_check.shared.running.edge import history_as_bound
+from ionian.model_check.shared.running.evaluation import ill_typed
+from ionian.model_check.shared.running.history import (
+    projected,
+    unread_history,
+    with_history,
+    without_history,
+)
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.errors import HistoryOverflow, short_path
 
 R = TypeVar("R", bound=EngineResult)
 Evaluated: TypeAlias = Sequence[ir.Property | ir.Refinement]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from model_check.behaviour.caveats import Caveat
-from model_check.behaviour.wording import listed
-from spec.language import Protocol, ir
-from spec.language.quorum_kinds import always_meet
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import listed
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.quorum_kinds import always_meet
 
 
 def quorum_axioms(spec: ir.ProtocolIR, called: str = "quorums") -> Iterator[str]:

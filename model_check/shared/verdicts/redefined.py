@@ -10,11 +10,11 @@ import functools
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.behaviour.caveats import Caveat, naming
-from spec.language import Protocol, ir
-from spec.language.live.clashes import calls_super
-from spec.language.live.functions import Definition
-from spec.language.live.reading import reading_of, until_read_again
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.clashes import calls_super
+from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.live.reading import reading_of, until_read_again
 
 
 @dataclass(frozen=True)

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from model_check.behaviour.caveats import NOT_COVERED, Caveat, naming
-from model_check.behaviour.no_effect import declared_in_vain
-from model_check.behaviour.quorum_notes import quorum_caveats
-from model_check.behaviour.redefined import redefinitions, replaced_helpers, replaced_methods
-from model_check.behaviour.switches import left_out_properties, switches_off
-from spec.language import Protocol, ir
-from spec.language.live.reading import reading_of
-from spec.language.optional_parts import not_taken_over
+from ionian.model_check.shared.running.switches import left_out_properties, switches_off
+from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
+from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
+from ionian.model_check.shared.verdicts.redefined import (
+    redefinitions,
+    replaced_helpers,
+    replaced_methods,
+)
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.optional_parts import not_taken_over
 
 
 def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:

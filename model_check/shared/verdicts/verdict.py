@@ -9,21 +9,26 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
-from model_check.behaviour import itf
-from model_check.behaviour.caveats import Caveat, obstacle
-from model_check.behaviour.deadlock import explain_deadlock, is_deadlock
-from model_check.behaviour.endless import instances
-from model_check.behaviour.evaluation import DEADLOCK, TYPE_INVARIANT, guarded, well_typed
-from model_check.behaviour.explain import Explanation, explain
-from model_check.behaviour.gate import Grounds, caveats_of
-from model_check.behaviour.progress import verdict_is_known
-from model_check.behaviour.quorum_notes import quorum_caveats
-from model_check.behaviour.spec_caveats import spec_caveats
-from model_check.behaviour.switches import refuse_switched_off, switches_off
-from model_check.behaviour.trace import Origin, Trace, short
-from spec.former_names import present_name
-from spec.language import Protocol, SpecError, State, Step, ir
-from spec.language.errors import InternalError, did_you_mean
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.shared.explaining.deadlock import explain_deadlock, is_deadlock
+from ionian.model_check.shared.explaining.explain import Explanation, explain
+from ionian.model_check.shared.process.progress import verdict_is_known
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.evaluation import (
+    DEADLOCK,
+    TYPE_INVARIANT,
+    guarded,
+    well_typed,
+)
+from ionian.model_check.shared.running.switches import refuse_switched_off, switches_off
+from ionian.model_check.shared.running.trace import Origin, Trace, short
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
+from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
+from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
+from ionian.model_check.shared.words.caveats import Caveat, obstacle
+from ionian.spec.language import Protocol, SpecError, State, Step, ir
+from ionian.spec.language.errors import InternalError, did_you_mean
 
 Verdict: TypeAlias = Literal["holds", "no violation found", "violated", "inconclusive"]
 Explainer: TypeAlias = Callable[..., Explanation]

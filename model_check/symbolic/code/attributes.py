@@ -6,18 +6,24 @@ import logging
 from types import ModuleType
 from typing import Any
 
-from model_check.symbolic.code.texts import LOGGING
-from model_check.symbolic.values.choices import Choice, resolve
-from model_check.symbolic.values.counts import Counts
-from model_check.symbolic.values.crowds import CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union
-from model_check.symbolic.values.groups import Group
-from model_check.symbolic.values.lists import Deque, Outbox, Range
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.shares import Share
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.streams import Stream
-from model_check.symbolic.values.tables import Keys, OpenDict, Set, View
-from model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
+from ionian.model_check.symbolic.code.texts import LOGGING
+from ionian.model_check.symbolic.values.choices import Choice, resolve
+from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.crowds import (
+    CrowdDict,
+    CrowdKeys,
+    CrowdList,
+    CrowdSet,
+    Union,
+)
+from ionian.model_check.symbolic.values.groups import Group
+from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.shares import Share
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.streams import Stream
+from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View
+from ionian.model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
 _MODELS = (Choice, Counts, Deque, Group, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
 _CROWDS = (CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union)

@@ -17,16 +17,22 @@ from collections.abc import Callable, Collection, Iterable
 from types import UnionType
 from typing import Any, cast, get_args
 
-from model_check.symbolic.code.attributes import Trusted, attribute, looked_up
-from model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
-from model_check.symbolic.code.texts import LOGGING, get_logger, is_plain, text_of, with_braces
-from model_check.symbolic.paths.inputs import LENGTH
-from model_check.symbolic.values import terms
-from model_check.symbolic.values.choices import as_int, resolve, truth, type_of
-from model_check.symbolic.values.containers import iterated
-from model_check.symbolic.values.counts import counts
-from model_check.symbolic.values.groups import Group
-from model_check.symbolic.values.lists import (
+from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
+from ionian.model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
+from ionian.model_check.symbolic.code.texts import (
+    LOGGING,
+    get_logger,
+    is_plain,
+    text_of,
+    with_braces,
+)
+from ionian.model_check.symbolic.paths.inputs import LENGTH
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.choices import as_int, resolve, truth, type_of
+from ionian.model_check.symbolic.values.containers import iterated
+from ionian.model_check.symbolic.values.counts import counts
+from ionian.model_check.symbolic.values.groups import Group
+from ionian.model_check.symbolic.values.lists import (
     Deque,
     Items,
     List,
@@ -37,11 +43,18 @@ from model_check.symbolic.values.lists import (
     length,
     sorted_list,
 )
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.streams import Derived, Stream
-from model_check.symbolic.values.tables import Dict, FrozenSet, Set, Table, members_of, to_iterate
-from model_check.symbolic.values.terms import (
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.streams import Derived, Stream
+from ionian.model_check.symbolic.values.tables import (
+    Dict,
+    FrozenSet,
+    Set,
+    Table,
+    members_of,
+    to_iterate,
+)
+from ionian.model_check.symbolic.values.terms import (
     INDEX,
     Bool,
     Bytes,

@@ -8,15 +8,15 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.symbolic.code.merging import merged
-from model_check.symbolic.values.choices import (
+from ionian.model_check.symbolic.code.merging import merged
+from ionian.model_check.symbolic.values.choices import (
     as_int,
     one_of,
     resolve,
     truth,
     type_of,
 )
-from model_check.symbolic.values.crowds import (
+from ionian.model_check.symbolic.values.crowds import (
     Crowd,
     CrowdDict,
     CrowdFrozenSet,
@@ -24,12 +24,12 @@ from model_check.symbolic.values.crowds import (
     CrowdSet,
     CrowdTuple,
 )
-from model_check.symbolic.values.lists import List
-from model_check.symbolic.values.rows import Rows, as_set, demand, refuse
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.streams import Stream
-from model_check.symbolic.values.tables import Dict
-from model_check.symbolic.values.terms import Opaque, all_of, implies, not_
+from ionian.model_check.symbolic.values.lists import List
+from ionian.model_check.symbolic.values.rows import Rows, as_set, demand, refuse
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.streams import Stream
+from ionian.model_check.symbolic.values.tables import Dict
+from ionian.model_check.symbolic.values.terms import Opaque, all_of, implies, not_
 
 _HOLDER = "node with the extreme"
 

@@ -24,15 +24,15 @@ from types import (
 )
 from typing import Any, TypeGuard, get_args, get_origin
 
-from model_check.symbolic.code import admission, hooks
-from model_check.symbolic.code.admission import is_own, is_python, is_special
-from model_check.symbolic.code.assignments import assignments_to
-from model_check.symbolic.code.blocks import Block, Lines
-from model_check.symbolic.code.imports import read_from_outside
-from model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.writes import fields_of
-from spec.language.errors import short_path
+from ionian.model_check.symbolic.code import admission, hooks
+from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
+from ionian.model_check.symbolic.code.assignments import assignments_to
+from ionian.model_check.symbolic.code.blocks import Block, Lines
+from ionian.model_check.symbolic.code.imports import read_from_outside
+from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.spec.language.errors import short_path
 
 _NOT_BEHAVIOUR = {
     "__annotations__", "__builtins__", "__cached__", "__dataclass_fields__", "__dataclass_params__",

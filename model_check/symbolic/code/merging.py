@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from model_check.symbolic.values.choices import joined, resolve
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import PathEnd, Undecided, Unmergeable
-from model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, flag, ite
+from ionian.model_check.symbolic.values.choices import joined, resolve
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Unmergeable
+from ionian.model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, flag, ite
 
 
 def merged(expression: Callable[[], Any]) -> Any:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from model_check.symbolic.code.attributes import looked_up
-from model_check.symbolic.code.calls import is_instance
-from model_check.symbolic.values.choices import resolve
-from model_check.symbolic.values.lists import List, content_of, length
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.code.attributes import looked_up
+from ionian.model_check.symbolic.code.calls import is_instance
+from ionian.model_check.symbolic.values.choices import resolve
+from ionian.model_check.symbolic.values.lists import List, content_of, length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
 
 Captures = dict[str, object]
 Pattern = Callable[[Any, Captures], bool]

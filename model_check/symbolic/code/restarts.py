@@ -13,11 +13,11 @@ from collections.abc import Callable
 from types import CodeType, FrameType, FunctionType, MethodType
 from typing import NoReturn
 
-from model_check.symbolic.code.loops import Frame
-from model_check.symbolic.code.rewriting import TEMPORARY
-from model_check.symbolic.code.sources import codes_in
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import PathEnd, Signal
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.code.rewriting import TEMPORARY
+from ionian.model_check.symbolic.code.sources import codes_in
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import PathEnd, Signal
 
 
 class _Arrives(Signal):

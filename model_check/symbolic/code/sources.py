@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import CodeType
 
-from model_check.symbolic.code import hooks
-from model_check.symbolic.code.blocks import Block, mark_blocks
-from model_check.symbolic.code.rewriting import Rewriter
-from model_check.symbolic.code.syntax import HOOKS
-from model_check.symbolic.values.signals import Undecided
-from spec.language.errors import short_path
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.blocks import Block, mark_blocks
+from ionian.model_check.symbolic.code.rewriting import Rewriter
+from ionian.model_check.symbolic.code.syntax import HOOKS
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.spec.language.errors import short_path
 
 Definition = ast.FunctionDef | ast.Lambda
 _SCALARS = {"bool", "int", "int | None"}

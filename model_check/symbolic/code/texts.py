@@ -10,17 +10,17 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any, cast
 
-from model_check.symbolic.code.admission import is_own
-from model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
-from model_check.symbolic.values.containers import iterated
-from model_check.symbolic.values.counts import Counts
-from model_check.symbolic.values.crowds import Crowd
-from model_check.symbolic.values.lists import List, content_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.shares import Share
-from model_check.symbolic.values.signals import Undecided, Unmergeable
-from model_check.symbolic.values.tables import Dict, Table, entries_of
-from model_check.symbolic.values.terms import INDEX, Symbolic, Term, Text, flag
+from ionian.model_check.symbolic.code.admission import is_own
+from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
+from ionian.model_check.symbolic.values.containers import iterated
+from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.crowds import Crowd
+from ionian.model_check.symbolic.values.lists import List, content_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.shares import Share
+from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
+from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
+from ionian.model_check.symbolic.values.terms import INDEX, Symbolic, Term, Text, flag
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
 _WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")

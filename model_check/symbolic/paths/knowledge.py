@@ -7,11 +7,19 @@ from dataclasses import dataclass, field, fields
 from functools import partial
 from typing import Any, NamedTuple
 
-from model_check.symbolic.paths.solver import Facts
-from model_check.symbolic.paths.universals import Points, Universal
-from model_check.symbolic.values.clusters import Tally
-from model_check.symbolic.values.signals import Claim, Unlike
-from model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, key_of, not_
+from ionian.model_check.symbolic.paths.solver import Facts
+from ionian.model_check.symbolic.paths.universals import Points, Universal
+from ionian.model_check.symbolic.values.clusters import Tally
+from ionian.model_check.symbolic.values.signals import Claim, Unlike
+from ionian.model_check.symbolic.values.terms import (
+    Term,
+    all_of,
+    any_of,
+    implies,
+    ite,
+    key_of,
+    not_,
+)
 
 Wish = Callable[[list[int]], list[bool]]
 

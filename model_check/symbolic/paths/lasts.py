@@ -9,11 +9,19 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import cast
 
-from model_check.symbolic.paths.universals import Definition, Universal
-from model_check.symbolic.values import terms
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import INDEX, all_of, any_of, at, implies, key_of, not_
+from ionian.model_check.symbolic.paths.universals import Definition, Universal
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import (
+    INDEX,
+    all_of,
+    any_of,
+    at,
+    implies,
+    key_of,
+    not_,
+)
 
 _definitions: dict[object, Definition] = {}
 

@@ -6,12 +6,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, cast
 
-from model_check.symbolic.paths.solver import Facts
-from model_check.symbolic.paths.universals import Universal
-from model_check.symbolic.values import direct, terms
-from model_check.symbolic.values.run import Fact, now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import Bool, Int, all_of, implies, key_of
+from ionian.model_check.symbolic.paths.solver import Facts
+from ionian.model_check.symbolic.paths.universals import Universal
+from ionian.model_check.symbolic.values import direct, terms
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import Bool, Int, all_of, implies, key_of
 
 _POSITION = terms.variable(Int, "each position")
 

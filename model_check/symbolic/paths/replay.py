@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any, TypeAlias
 
-from model_check.symbolic.values.run import Fact, Run, T
-from model_check.symbolic.values.signals import Claim, PathEnd, Violation
+from ionian.model_check.symbolic.values.run import Fact, Run, T
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Violation
 
 Scalar: TypeAlias = int | bool | bytes
 Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import NamedTuple, TypeAlias
 
-from model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import Undecided
 
 MOST_DECISIONS = 400
 """On one path."""

@@ -8,10 +8,10 @@ from typing import TypeAlias
 
 import z3
 
-from model_check.symbolic.paths.solver import Facts
-from model_check.symbolic.values.run import Fact, now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import Bool, at, key_of
+from ionian.model_check.symbolic.paths.solver import Facts
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import Bool, at, key_of
 
 Points: TypeAlias = dict[tuple[str, object], int]
 """Indexes, by the space of the function that is read there, and by their keys."""

@@ -18,13 +18,13 @@ from pathlib import Path
 import msgspec
 import z3
 
-from model_check.behaviour.cache_folder import cache_root
-from model_check.behaviour.files import write_file
-from model_check.symbolic.code.blocks import Block
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.proving.obligations import Obligation, Subject
-from model_check.symbolic.proving.results import Outcome
-from spec.language import IonianError
+from ionian.model_check.shared.process.cache_folder import cache_root
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.symbolic.code.blocks import Block
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.proving.obligations import Obligation, Subject
+from ionian.model_check.symbolic.proving.results import Outcome
+from ionian.spec.language import IonianError
 
 _VERSIONS = 4
 """Of the code, for each obligation. So to undo a change costs no proof."""
@@ -45,7 +45,7 @@ class _Kept(msgspec.Struct, frozen=True):
 def digest_of_sources(packages: tuple[str, ...]) -> str:
     """It changes with the engine, with each file of these packages, with Python and with Z3."""
     found = hashlib.sha256(f"{sys.version} {sys.flags.optimize} {z3.get_version()}".encode())
-    for package in ("model_check.symbolic", *packages):
+    for package in ("ionian.model_check.symbolic", *packages):
         folder = Path(importlib.import_module(package).__path__[0])
         for file in sorted(folder.rglob("*.py")):
             found.update(f"{file.relative_to(folder)}:".encode())

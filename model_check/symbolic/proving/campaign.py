@@ -8,16 +8,16 @@ from collections.abc import Callable, Generator
 from contextlib import closing
 from functools import partial
 
-from model_check.behaviour.workers import Worker, share
-from model_check.symbolic.code.blocks import Block, Lines
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.proving.cache import Cache, digest_of_sources
-from model_check.symbolic.proving.obligations import Settings, Subject
-from model_check.symbolic.proving.prover import prove
-from model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
-from model_check.symbolic.values.signals import Undecided
-from spec.language import IonianError
-from spec.language.errors import short_path
+from ionian.model_check.shared.process.workers import Worker, share
+from ionian.model_check.symbolic.code.blocks import Block, Lines
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.proving.cache import Cache, digest_of_sources
+from ionian.model_check.symbolic.proving.obligations import Settings, Subject
+from ionian.model_check.symbolic.proving.prover import prove
+from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.spec.language import IonianError
+from ionian.spec.language.errors import short_path
 
 Load = Callable[[], Subject]
 """Makes the subject, also in another process."""

@@ -13,19 +13,19 @@ from dataclasses import dataclass, replace
 from types import FrameType, FunctionType, MethodType
 from typing import Any, cast
 
-from model_check.symbolic.code.hooks import Trusted
-from model_check.symbolic.paths.replay import Inputs, Replay
-from model_check.symbolic.proving.obligations import Obligation
-from model_check.symbolic.proving.results import Counterexample
-from model_check.symbolic.values import lists, tables
-from model_check.symbolic.values.choices import Choice, cases_of
-from model_check.symbolic.values.counts import Counts
-from model_check.symbolic.values.crowds import CrowdDict, CrowdFrozenSet, CrowdTuple
-from model_check.symbolic.values.run import running
-from model_check.symbolic.values.shares import Share, with_rank
-from model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
-from model_check.symbolic.values.terms import Term, Text
-from model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.code.hooks import Trusted
+from ionian.model_check.symbolic.paths.replay import Inputs, Replay
+from ionian.model_check.symbolic.proving.obligations import Obligation
+from ionian.model_check.symbolic.proving.results import Counterexample
+from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values.choices import Choice, cases_of
+from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdFrozenSet, CrowdTuple
+from ionian.model_check.symbolic.values.run import running
+from ionian.model_check.symbolic.values.shares import Share, with_rank
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
+from ionian.model_check.symbolic.values.terms import Term, Text
+from ionian.model_check.symbolic.values.writes import fields_of
 
 _LONG_TABLE = 100
 """In characters."""

@@ -16,9 +16,9 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any, TypeVar, cast, get_origin
 
-from model_check.symbolic.code.admission import is_own, is_python, is_special
-from model_check.symbolic.code.live import EVERYTHING
-from model_check.symbolic.proving.obligations import (
+from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
+from ionian.model_check.symbolic.code.live import EVERYTHING
+from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
     Obligation,
@@ -26,17 +26,17 @@ from model_check.symbolic.proving.obligations import (
     Subject,
     call,
 )
-from model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
-from model_check.symbolic.shapes.constants import alike
-from model_check.symbolic.shapes.ids import WATCHED, any_ids
-from model_check.symbolic.values.choices import same
-from model_check.symbolic.values.clusters import is_unseen
-from model_check.symbolic.values.crowds import all_members
-from model_check.symbolic.values.lists import holds_item
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import PathEnd, Undecided
-from model_check.symbolic.values.terms import all_of, flag, not_
-from spec.language.errors import short_path
+from ionian.model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
+from ionian.model_check.symbolic.shapes.constants import alike
+from ionian.model_check.symbolic.shapes.ids import WATCHED, any_ids
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.clusters import is_unseen
+from ionian.model_check.symbolic.values.crowds import all_members
+from ionian.model_check.symbolic.values.lists import holds_item
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
+from ionian.model_check.symbolic.values.terms import all_of, flag, not_
+from ionian.spec.language.errors import short_path
 
 T = TypeVar("T")
 Body = Callable[[int], None]

@@ -12,8 +12,8 @@ from typing import Any
 
 import z3
 
-from model_check.symbolic.paths.path import Path
-from model_check.symbolic.values.terms import Term
+from ionian.model_check.symbolic.paths.path import Path
+from ionian.model_check.symbolic.values.terms import Term
 
 _SIGNS = {"=": "==", "distinct": "!=", "<=": "<=", ">=": ">=", "+": "+", "*": "*"}
 _OPPOSITES = {"=": "!=", "<=": ">", ">=": "<"}

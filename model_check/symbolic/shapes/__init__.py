@@ -6,7 +6,7 @@
 - `constants.py`: what a constructor sets for good. `ids.py`: the ids of a cluster.
 """
 
-from model_check.symbolic.shapes.kinds import (
+from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
     FLAG,
@@ -30,7 +30,7 @@ from model_check.symbolic.shapes.kinds import (
     UnknownField,
     build,
 )
-from model_check.symbolic.shapes.objects import Objects, Shaped
+from ionian.model_check.symbolic.shapes.objects import Objects, Shaped
 
 __all__ = [
     "BYTES",

@@ -7,19 +7,19 @@ from collections.abc import Callable, Iterable
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
-from model_check.symbolic.code.admission import is_python
-from model_check.symbolic.code.attributes import Trusted
-from model_check.symbolic.paths.scripts import Script
-from model_check.symbolic.values import lists, tables
-from model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
-from model_check.symbolic.values.containers import (
+from ionian.model_check.symbolic.code.admission import is_python
+from ionian.model_check.symbolic.code.attributes import Trusted
+from ionian.model_check.symbolic.paths.scripts import Script
+from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
+from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
-from model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Signal
-from model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies
-from model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Signal
+from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies
+from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
 _FORKS = object()

@@ -9,9 +9,9 @@ from functools import cache
 from types import UnionType
 from typing import TypeVar, Union, get_args, get_origin, get_type_hints
 
-from model_check.symbolic.values.choices import cases_of, type_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, implies, is_symbolic
+from ionian.model_check.symbolic.values.choices import cases_of, type_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, implies, is_symbolic
 
 
 def claim_declared(value: object, type_: object) -> None:

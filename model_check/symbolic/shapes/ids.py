@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 
-from model_check.symbolic.values.clusters import LIMIT, Cluster, is_member
-from model_check.symbolic.values.lists import as_items
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, flag, implies, ite, not_, number
+from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, is_member
+from ionian.model_check.symbolic.values.lists import as_items
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, flag, implies, ite, not_, number
 
 WATCHED = 3
 """Of a cluster of any size. A replay has just these."""

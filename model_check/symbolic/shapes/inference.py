@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
-from model_check.symbolic.code.admission import is_python
-from model_check.symbolic.code.assignments import assignments_to
-from model_check.symbolic.shapes.kinds import (
+from ionian.model_check.symbolic.code.admission import is_python
+from ionian.model_check.symbolic.code.assignments import assignments_to
+from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
     FLAG,
@@ -34,14 +34,14 @@ from model_check.symbolic.shapes.kinds import (
     TupleOf,
     maxlen_of,
 )
-from model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Counters
-from model_check.symbolic.values.choices import type_of
-from model_check.symbolic.values.lists import Deque
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.shares import Share
-from model_check.symbolic.values.tables import entries_of
-from model_check.symbolic.values.terms import Symbolic
-from model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Counters
+from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.lists import Deque
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.shares import Share
+from ionian.model_check.symbolic.values.tables import entries_of
+from ionian.model_check.symbolic.values.terms import Symbolic
+from ionian.model_check.symbolic.values.writes import fields_of
 
 _SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, str: AnyText()}
 _CONTAINERS = (list, deque, set, dict)

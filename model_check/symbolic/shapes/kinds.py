@@ -12,17 +12,17 @@ from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeVar
 
-from model_check.behaviour.wording import listed
-from model_check.symbolic.values import lists, tables
-from model_check.symbolic.values.choices import Case, cases_of, one_of, same, type_of
-from model_check.symbolic.values.clusters import Cluster, any_member, is_member, is_unseen
-from model_check.symbolic.values.crowds import CrowdDict, CrowdSet
-from model_check.symbolic.values.lists import Items
-from model_check.symbolic.values.rows import Rows
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.shares import Share, share
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import (
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values.choices import Case, cases_of, one_of, same, type_of
+from ionian.model_check.symbolic.values.clusters import Cluster, any_member, is_member, is_unseen
+from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdSet
+from ionian.model_check.symbolic.values.lists import Items
+from ionian.model_check.symbolic.values.rows import Rows
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.shares import Share, share
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import (
     INDEX,
     Opaque,
     all_of,

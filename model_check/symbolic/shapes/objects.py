@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, TypeVar, cast
 
-from model_check.symbolic.paths.replay import Replay
-from model_check.symbolic.shapes.constants import alike, held_by
-from model_check.symbolic.shapes.inference import completed, listed_in
-from model_check.symbolic.shapes.kinds import (
+from ionian.model_check.symbolic.paths.replay import Replay
+from ionian.model_check.symbolic.shapes.constants import alike, held_by
+from ionian.model_check.symbolic.shapes.inference import completed, listed_in
+from ionian.model_check.symbolic.shapes.kinds import (
     CONSTANT,
     FLAG,
     NUMBER,
@@ -21,15 +21,15 @@ from model_check.symbolic.shapes.kinds import (
     UnknownField,
     compare_names,
 )
-from model_check.symbolic.shapes.monitoring import holds_counters
-from model_check.symbolic.values.containers import (
+from ionian.model_check.symbolic.shapes.monitoring import holds_counters
+from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import Dict, entries_of
-from model_check.symbolic.values.terms import Opaque, Term, not_
-from model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.tables import Dict, entries_of
+from ionian.model_check.symbolic.values.terms import Opaque, Term, not_
+from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
 _PLAIN_CONTAINERS = (list, dict, set, deque)

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from model_check.symbolic.values.clusters import Cluster, Tally
-from model_check.symbolic.values.rows import Rows
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, implies
+from ionian.model_check.symbolic.values.clusters import Cluster, Tally
+from ionian.model_check.symbolic.values.rows import Rows
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, implies
 
 
 class Support:

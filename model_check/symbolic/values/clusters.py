@@ -15,10 +15,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from model_check.symbolic.values.choices import Case
-from model_check.symbolic.values.lists import as_items, holds_item
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import (
+from ionian.model_check.symbolic.values.choices import Case
+from ionian.model_check.symbolic.values.lists import as_items, holds_item
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import (
     Int,
     all_of,
     any_of,

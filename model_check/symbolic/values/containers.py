@@ -6,10 +6,10 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from typing import ClassVar, NoReturn, TypeVar, cast
 
-from model_check.symbolic.values.choices import Case, type_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import Opaque, Symbolic
+from ionian.model_check.symbolic.values.choices import Case, type_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import Opaque, Symbolic
 
 T = TypeVar("T")
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import ClassVar
 
-from model_check.symbolic.values.choices import is_int
-from model_check.symbolic.values.containers import Mutable
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import members_of
+from ionian.model_check.symbolic.values.choices import is_int
+from ionian.model_check.symbolic.values.containers import Mutable
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.tables import members_of
 
 
 class Counts(Mutable):

@@ -11,20 +11,20 @@ from dataclasses import replace
 from itertools import chain
 from typing import ClassVar, NoReturn, Self, TypeVar, cast
 
-from model_check.symbolic.values.choices import (
+from ionian.model_check.symbolic.values.choices import (
     Case,
     as_int,
     is_int,
     resolve,
     type_of,
 )
-from model_check.symbolic.values.clusters import Cluster
-from model_check.symbolic.values.containers import (
+from ionian.model_check.symbolic.values.clusters import Cluster
+from ionian.model_check.symbolic.values.containers import (
     OfAllNodes,
     iterated,
 )
-from model_check.symbolic.values.lists import List, length
-from model_check.symbolic.values.rows import (
+from ionian.model_check.symbolic.values.lists import List, length
+from ionian.model_check.symbolic.values.rows import (
     Rows,
     as_set,
     demand,
@@ -32,9 +32,9 @@ from model_check.symbolic.values.rows import (
     refuse,
     unseen_of,
 )
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
-from model_check.symbolic.values.terms import all_of, any_of, not_
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
+from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 
 T = TypeVar("T")
 _MISSING = object()

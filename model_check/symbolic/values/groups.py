@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator
 from itertools import pairwise
 from typing import Any
 
-from model_check.symbolic.values.choices import Case, resolve, same, type_of
-from model_check.symbolic.values.containers import of_another_class
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import Table, elements_of
-from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.model_check.symbolic.values.choices import Case, resolve, same, type_of
+from ionian.model_check.symbolic.values.containers import of_another_class
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.tables import Table, elements_of
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 
 
 class Group(Table):

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import NoReturn
 
-from model_check.symbolic.values.choices import (
+from ionian.model_check.symbolic.values.choices import (
     Case,
     cases_of,
     choice,
@@ -17,10 +17,10 @@ from model_check.symbolic.values.choices import (
     same,
     type_of,
 )
-from model_check.symbolic.values.clusters import Cluster, Tally, watched_members
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided, Unmergeable
-from model_check.symbolic.values.terms import Opaque, all_of, any_of, implies, not_, number
+from ionian.model_check.symbolic.values.clusters import Cluster, Tally, watched_members
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
+from ionian.model_check.symbolic.values.terms import Opaque, all_of, any_of, implies, not_, number
 
 
 def refuse(what: str) -> NoReturn:

@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.signals import Claim
 
 if TYPE_CHECKING:
-    from model_check.symbolic.paths.path import Path
-    from model_check.symbolic.values.writes import Writes
+    from ionian.model_check.symbolic.paths.path import Path
+    from ionian.model_check.symbolic.values.writes import Writes
 
 T = TypeVar("T", int, bool, bytes)
 

@@ -9,9 +9,9 @@ import struct
 from collections.abc import Callable
 from typing import cast
 
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import Symbolic, number
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import Symbolic, number
 
 
 def rank_of(value: float) -> int:

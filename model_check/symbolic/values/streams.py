@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Self, TypeVar, cast
 
-from model_check.symbolic.values.choices import Case, as_int, joined, truth
-from model_check.symbolic.values.containers import (
+from ionian.model_check.symbolic.values.choices import Case, as_int, joined, truth
+from ionian.model_check.symbolic.values.containers import (
     iterated,
 )
-from model_check.symbolic.values.crowds import Crowd
-from model_check.symbolic.values.lists import (
+from ionian.model_check.symbolic.values.crowds import Crowd
+from ionian.model_check.symbolic.values.lists import (
     Content,
     Deque,
     Function,
@@ -22,11 +22,11 @@ from model_check.symbolic.values.lists import (
     items_in,
     items_of,
 )
-from model_check.symbolic.values.rows import Rows
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import Table, cases_in, to_iterate
-from model_check.symbolic.values.terms import INDEX, Int, Opaque, Symbolic, all_of
+from ionian.model_check.symbolic.values.rows import Rows
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.tables import Table, cases_in, to_iterate
+from ionian.model_check.symbolic.values.terms import INDEX, Int, Opaque, Symbolic, all_of
 
 T = TypeVar("T")
 _BROKEN = cast("Iterator[object]", Opaque())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import Undecided
 
 _NO_CONTENT = "the content of a symbolic byte string has no model"
 

@@ -9,16 +9,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from model_check.traces.etcd.cluster import TYPES
-from model_check.traces.etcd.explanations import ways
-from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.etcd.state import ROLES, Replay
-from model_check.traces.reasons import rule_of
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Config, Entry, Kind, Message, Node, Role
-from spec.language import Seq, Set, SpecError, Window
-from spec.language.values import rule_id
-from spec.replicated_log import Index, Term
+from ionian.model_check.traces.etcd.cluster import TYPES
+from ionian.model_check.traces.etcd.explanations import ways
+from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.etcd.state import ROLES, Replay
+from ionian.model_check.traces.reasons import rule_of
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Seq, Set, SpecError, Window
+from ionian.spec.language.values import rule_id
+from ionian.spec.raft_family.etcd_raft.records import Config, Entry, Kind, Message, Node, Role
 
 _KINDS = {name: kind for kind, name in TYPES.items()}
 _ROLE_OF = {name: role for role, name in ROLES.items()}

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from functools import partial
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.members import pass_over
-from model_check.traces.etcd.state import Proposal, Replay, Way
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Node
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.members import pass_over
+from ionian.model_check.traces.etcd.state import Proposal, Replay, Way
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.raft_family.etcd_raft.records import Node
 
 _UNTRACED: tuple[tuple[str, int], ...] = ()
 """An untraced change that names no node:

@@ -1,4 +1,4 @@
-"""Checks a trace of etcd/raft against `spec/etcd_raft/`.
+"""Checks a trace of etcd/raft against `spec/raft_family/etcd_raft/`.
 
 It explains line after line, and backtracks if a line is invalid.
 
@@ -21,18 +21,18 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.behaviour.trace import Trace
-from model_check.traces.etcd.after_mismatch import take_as_given
-from model_check.traces.etcd.effort import Effort, concerns_members
-from model_check.traces.etcd.explanations import ways
-from model_check.traces.etcd.initial_state import initial_state
-from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.etcd.state import Phase, Replay, Way
-from model_check.traces.verdict import Findings, InvalidLine, TraceMismatch
-from spec.etcd_raft.records import ConfigAt, Node
-from spec.language import Step
-from spec.replicated_log import Index
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.traces.etcd.after_mismatch import take_as_given
+from ionian.model_check.traces.etcd.effort import Effort, concerns_members
+from ionian.model_check.traces.etcd.explanations import ways
+from ionian.model_check.traces.etcd.initial_state import initial_state
+from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.etcd.state import Phase, Replay, Way
+from ionian.model_check.traces.verdict import Findings, InvalidLine, TraceMismatch
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import Step
+from ionian.spec.raft_family.etcd_raft.records import ConfigAt, Node
 
 MOST_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""

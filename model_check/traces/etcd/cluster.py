@@ -13,8 +13,8 @@ from functools import cache, cached_property
 from itertools import takewhile
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.traces.etcd.lines import (
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.etcd.lines import (
     ACTIONS,
     MOST_NODES,
     NOBODY,
@@ -22,9 +22,9 @@ from model_check.traces.etcd.lines import (
     WireMessage,
     named_nodes,
 )
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.etcd_raft.records import Change, Config, Kind, Message, Node, Write
-from spec.language import Scope, Set
+from ionian.spec.language import Scope, Set
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
+from ionian.spec.raft_family.etcd_raft.records import Change, Config, Kind, Message, Node, Write
 
 _UNBOUNDED = 1 << 64
 """Greater than any value in a line."""

@@ -15,9 +15,9 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.state import Replay
-from model_check.traces.verdict import TraceMismatch
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.state import Replay
+from ionian.model_check.traces.verdict import TraceMismatch
 
 LEAST_LINES = 2_000
 """The search may repeat so many lines, however short the trace is."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.members import pass_over
-from model_check.traces.etcd.state import Replay
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Kind, Node, Reached, Role
-from spec.replicated_log import Term
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.members import pass_over
+from ionian.model_check.traces.etcd.state import Replay
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Reached, Role
 
 
 def become_follower(replay: Replay, event: Event, n: Node) -> None:

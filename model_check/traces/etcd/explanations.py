@@ -14,10 +14,10 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from model_check.traces.etcd import batches, elections, members, replication, starts
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.state import Replay, Way
-from spec.etcd_raft.records import Node, Role
+from ionian.model_check.traces.etcd import batches, elections, members, replication, starts
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.state import Replay, Way
+from ionian.spec.raft_family.etcd_raft.records import Node, Role
 
 _ONE_WAY: dict[str, Callable[[Replay, Event, Node], None]] = {
     "BecomeFollower": elections.become_follower,

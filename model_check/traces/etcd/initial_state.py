@@ -8,12 +8,21 @@ from __future__ import annotations
 from itertools import dropwhile, islice
 from typing import Any
 
-from model_check.traces.etcd.cluster import TracedCluster
-from model_check.traces.etcd.lines import Event
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.etcd_raft.records import Change, Config, ConfigAt, Disk, Entry, KnownCommit, Slot, nobody
-from spec.language import Map, Seq, Set, State, Window
-from spec.replicated_log import Index, Term
+from ionian.model_check.traces.etcd.cluster import TracedCluster
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Map, Seq, Set, State, Window
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
+from ionian.spec.raft_family.etcd_raft.records import (
+    Change,
+    Config,
+    ConfigAt,
+    Disk,
+    Entry,
+    KnownCommit,
+    Slot,
+    nobody,
+)
 
 Preset = tuple[Disk, Index, Config]
 """A disk, a commit index, and the configuration stored on the disk."""

@@ -13,10 +13,15 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.input_lines import BadLine, quoted
-from model_check.behaviour.inputs.file import as_file
-from model_check.traces.etcd.logged import RECORDS, may_have_other_fields, outer_fields, plain
-from model_check.traces.file import field, number, one_of
+from ionian.model_check.shared.inputs.file import as_file
+from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
+from ionian.model_check.traces.etcd.logged import (
+    RECORDS,
+    may_have_other_fields,
+    outer_fields,
+    plain,
+)
+from ionian.model_check.traces.file import field, number, one_of
 
 ROLES = ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader")
 WITH_MESSAGE = {

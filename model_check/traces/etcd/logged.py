@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.behaviour.inputs.detection import field_pattern, names_pattern
-from model_check.behaviour.inputs.log_lines import Fields, Records
-from model_check.behaviour.inputs.spelling import as_flag, as_integer, as_word, known_fields
+from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.inputs.spelling import as_flag, as_integer, as_word, known_fields
 
 _PARTS = {
     "event": frozenset(("name", "nid", "state", "role", "log", "conf", "msg", "prop")),

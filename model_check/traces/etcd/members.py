@@ -6,11 +6,11 @@ from functools import partial
 from itertools import count
 from typing import Any
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.reasons import text
-from model_check.traces.etcd.state import Replay, Way
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Config, Kind, Message, Node
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.reasons import text
+from ionian.model_check.traces.etcd.state import Replay, Way
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.raft_family.etcd_raft.records import Config, Kind, Message, Node
 
 
 def ways_to_apply(replay: Replay, event: Event, n: Node) -> list[Way]:

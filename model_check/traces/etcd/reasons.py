@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.behaviour.wording import counted
-from model_check.traces.etcd.cluster import TracedCluster
-from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.raft_rules import (
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.words.wording import counted
+from ionian.model_check.traces.etcd.cluster import TracedCluster
+from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.raft_rules import (
     ACKNOWLEDGES_ITS_LOG,
     BEGINS_AS_CANDIDATE,
     ENTRIES_FROM_LOG,
@@ -16,7 +16,7 @@ from model_check.traces.raft_rules import (
     STATES_ITS_LOG,
     TERM_RISES,
 )
-from model_check.traces.reasons import (
+from ionian.model_check.traces.reasons import (
     Reason,
     refused_by_guard,
     rule_of,
@@ -25,8 +25,8 @@ from model_check.traces.reasons import (
     without_majority,
     wrong_fields,
 )
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Config, Node
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.raft_family.etcd_raft.records import Config, Node
 
 _LABELS = {"source": "from", "target": "to", "log_term": "logTerm", "hint": "rejectHint"}
 _OF_MESSAGES = {

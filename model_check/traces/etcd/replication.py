@@ -6,14 +6,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from model_check.traces.etcd.elections import forget_before_vote
-from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.etcd.members import pass_over_up_to
-from model_check.traces.etcd.reasons import never_sent, text
-from model_check.traces.etcd.state import Replay, Way
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Config, Kind, Message, Node, Progress
-from spec.replicated_log import Index
+from ionian.model_check.traces.etcd.elections import forget_before_vote
+from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.etcd.members import pass_over_up_to
+from ionian.model_check.traces.etcd.reasons import never_sent, text
+from ionian.model_check.traces.etcd.state import Replay, Way
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft_family.etcd_raft.records import Config, Kind, Message, Node, Progress
 
 Untraced = tuple[Any, ...]
 """A step that the library does not trace, taken before the line's own step:

@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.traces.etcd.cluster import TracedCluster
-from model_check.traces.etcd.lines import Event
-from spec.etcd_raft.records import ConfigAt, Disk, KnownCommit, Node, Slot
-from spec.replicated_log import Index
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.etcd.cluster import TracedCluster
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft_family.etcd_raft.records import ConfigAt, Disk, KnownCommit, Node, Slot
 
 
 @dataclass(frozen=True)

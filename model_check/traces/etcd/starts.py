@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from functools import partial
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.members import pass_over_up_to
-from model_check.traces.etcd.reasons import text
-from model_check.traces.etcd.restarts import Restart, restarts
-from model_check.traces.etcd.state import Phase, Replay, Way
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Node
-from spec.language import State
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.members import pass_over_up_to
+from ionian.model_check.traces.etcd.reasons import text
+from ionian.model_check.traces.etcd.restarts import Restart, restarts
+from ionian.model_check.traces.etcd.state import Phase, Replay, Way
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.language import State
+from ionian.spec.raft_family.etcd_raft.records import Node
 
 
 def ways_to_start(replay: Replay, event: Event, n: Node) -> list[Way]:

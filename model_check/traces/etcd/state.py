@@ -11,14 +11,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.traces.etcd.cluster import TracedCluster
-from model_check.traces.etcd.initial_state import initial_state
-from model_check.traces.etcd.lines import Event, WireMessage
-from model_check.traces.etcd.reasons import field_mismatch, message_mismatch, step_mismatch
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Change, Message, Node, Role, Slot
-from spec.language import SpecError
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.etcd.cluster import TracedCluster
+from ionian.model_check.traces.etcd.initial_state import initial_state
+from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.etcd.reasons import field_mismatch, message_mismatch, step_mismatch
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.language import SpecError
+from ionian.spec.raft_family.etcd_raft.records import Change, Message, Node, Role, Slot
 
 ROLES = {
     Role.FOLLOWER: "StateFollower",

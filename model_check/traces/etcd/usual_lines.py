@@ -8,7 +8,13 @@ from __future__ import annotations
 
 import re
 
-from model_check.traces.etcd.lines import ROLES, WITH_MESSAGE, WITHOUT_MESSAGE, Event, WireMessage
+from ionian.model_check.traces.etcd.lines import (
+    ROLES,
+    WITH_MESSAGE,
+    WITHOUT_MESSAGE,
+    Event,
+    WireMessage,
+)
 
 _NUMBER = "0|[1-9][0-9]{0,17}"
 _NODE = "[1-9][0-9]{0,19}"

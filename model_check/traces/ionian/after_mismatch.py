@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from model_check.traces.ionian.given_disks import MOST_ENTRIES
-from model_check.traces.ionian.lines import Line, Message, Shown
-from model_check.traces.ionian.messages import MAKERS
-from model_check.traces.ionian.steps import Steps
-from spec.language import Set, Window
-from spec.raft import AppendEntries, AppendReply, RequestVote, Role, VoteReply
-from spec.replicated_log import Entry, Index, Term
+from ionian.model_check.traces.ionian.given_disks import MOST_ENTRIES
+from ionian.model_check.traces.ionian.lines import Line, Message, Shown
+from ionian.model_check.traces.ionian.messages import MAKERS
+from ionian.model_check.traces.ionian.steps import Steps
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+from ionian.spec.language import Set, Window
+from ionian.spec.raft import AppendEntries, AppendReply, RequestVote, Role, VoteReply
 
 
 def take_as_given(steps: Steps, line: Line) -> None:

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from model_check.traces.ionian.given_disks import GivenDisk
-from model_check.traces.ionian.lines import Line, Message, Shown
-from model_check.traces.ionian.steps import Steps
-from model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_COMMITTED_ENTRY, ONE_LEADER
-from model_check.traces.verdict import TraceMismatch
+from ionian.model_check.traces.ionian.given_disks import GivenDisk
+from ionian.model_check.traces.ionian.lines import Line, Message, Shown
+from ionian.model_check.traces.ionian.steps import Steps
+from ionian.model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_COMMITTED_ENTRY, ONE_LEADER
+from ionian.model_check.traces.verdict import TraceMismatch
 
 
 class Past:

@@ -1,4 +1,4 @@
-"""Checks a trace in Ionian's own format against `spec/any_raft.py`.
+"""Checks a trace in Ionian's own format against `spec/raft_family/any_raft.py`.
 
 This module follows the order of lines, pending writes, and sent messages.
 
@@ -16,13 +16,13 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import Any
 
-from model_check.traces.ionian.after_mismatch import deliver, take_as_given
-from model_check.traces.ionian.before_the_trace import Past
-from model_check.traces.ionian.commit_news import VOTE_KINDS
-from model_check.traces.ionian.given_disks import GivenDisk, impossible
-from model_check.traces.ionian.late_messages import Leadership
-from model_check.traces.ionian.lines import Header, Line, Message
-from model_check.traces.ionian.messages import (
+from ionian.model_check.traces.ionian.after_mismatch import deliver, take_as_given
+from ionian.model_check.traces.ionian.before_the_trace import Past
+from ionian.model_check.traces.ionian.commit_news import VOTE_KINDS
+from ionian.model_check.traces.ionian.given_disks import GivenDisk, impossible
+from ionian.model_check.traces.ionian.late_messages import Leadership
+from ionian.model_check.traces.ionian.lines import Header, Line, Message
+from ionian.model_check.traces.ionian.messages import (
     MAKERS,
     beyond_commit_index,
     never_in_log,
@@ -31,16 +31,16 @@ from model_check.traces.ionian.messages import (
     never_sent,
     wrong_values,
 )
-from model_check.traces.ionian.pending_lines import PendingLines
-from model_check.traces.ionian.reasons import APPENDS
-from model_check.traces.ionian.restarts import LimitReached, Restart
-from model_check.traces.ionian.steps import HANDLERS, REPLY_KINDS, Steps
-from model_check.traces.raft_rules import NAMED, REPLIES, TERM_RISES
-from model_check.traces.reasons import short
-from model_check.traces.verdict import Findings, InvalidLine, TraceMismatch, Verdict
-from spec.language import Window
-from spec.raft import AppendEntries, AppendReply
-from spec.replicated_log import Index, Term
+from ionian.model_check.traces.ionian.pending_lines import PendingLines
+from ionian.model_check.traces.ionian.reasons import APPENDS
+from ionian.model_check.traces.ionian.restarts import LimitReached, Restart
+from ionian.model_check.traces.ionian.steps import HANDLERS, REPLY_KINDS, Steps
+from ionian.model_check.traces.raft_rules import NAMED, REPLIES, TERM_RISES
+from ionian.model_check.traces.reasons import short
+from ionian.model_check.traces.verdict import Findings, InvalidLine, TraceMismatch, Verdict
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Window
+from ionian.spec.raft import AppendEntries, AppendReply
 
 _on_disk = attrgetter("term", "voted_for", "last_log_index", "last_log_term", "snapshot_index")
 

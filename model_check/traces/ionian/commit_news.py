@@ -17,12 +17,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Reversible
 from dataclasses import dataclass
 
-from model_check.behaviour.run import Run
-from model_check.traces.ionian.given_disks import GivenDisk
-from model_check.traces.ionian.lines import Line, Message
-from spec.language import Window
-from spec.raft import AppendEntries, Node
-from spec.replicated_log import Entry, Index, Term
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.ionian.given_disks import GivenDisk
+from ionian.model_check.traces.ionian.lines import Line, Message
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+from ionian.spec.language import Window
+from ionian.spec.raft import AppendEntries, Node
 
 VOTE_KINDS = ("request_vote", "vote_reply")
 

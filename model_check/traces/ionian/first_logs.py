@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from model_check.traces.ionian.lines import Line, Message, Shown
+from ionian.model_check.traces.ionian.lines import Line, Message, Shown
 
 
 @dataclass

@@ -14,8 +14,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from model_check.traces.ionian.first_logs import Clues, FirstLog
-from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
+from ionian.model_check.traces.ionian.first_logs import Clues, FirstLog
+from ionian.model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
 MOST_ENTRIES = 100_000
 """The most entries that are made up for an invalid line."""

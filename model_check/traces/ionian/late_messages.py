@@ -16,8 +16,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from spec.raft import AppendEntries
-from spec.replicated_log import Entry
+from ionian.spec.abstract.replicated_log import Entry
+from ionian.spec.raft import AppendEntries
 
 
 class Leadership(NamedTuple):

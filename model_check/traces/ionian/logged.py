@@ -8,19 +8,19 @@ from dataclasses import replace
 from operator import itemgetter
 from typing import Any
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.behaviour.inputs.detection import field_pattern, names_pattern
-from model_check.behaviour.inputs.file import InputFile
-from model_check.behaviour.inputs.log_lines import Fields, Records
-from model_check.behaviour.inputs.spelling import (
+from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
+from ionian.model_check.shared.inputs.file import InputFile
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.inputs.spelling import (
     as_flag,
     as_integer,
     as_word,
     known_fields,
     near_miss,
 )
-from model_check.traces.ionian import lines
-from model_check.traces.ionian.lines import (
+from ionian.model_check.traces.ionian import lines
+from ionian.model_check.traces.ionian.lines import (
     EVENTS,
     MESSAGES,
     ROLES,

@@ -1,6 +1,6 @@
 """Changes of members: who votes, as each node knows it from its log.
 
-The rules stand in `spec/members.py`. This module translates configurations for the spec, and has
+The rules stand in `spec/raft_family/members.py`. This module translates configurations for the spec, and has
 the sentences for broken rules.
 
 Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman,
@@ -15,14 +15,14 @@ import functools
 from collections.abc import Iterable, Sequence
 from itertools import combinations, product
 
-from model_check.behaviour.run import Run
-from model_check.behaviour.wording import listed
-from model_check.traces.ionian.lines import Configuration, Header, ShownEntry
-from model_check.traces.raft_rules import CHANGE_AFTER_COMMIT, JOINT_CHANGE, NAMED
-from model_check.traces.reasons import Reason
-from spec import members as spec
-from spec.raft import Node
-from spec.replicated_log import Entry, Index, Term
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.traces.ionian.lines import Configuration, Header, ShownEntry
+from ionian.model_check.traces.raft_rules import CHANGE_AFTER_COMMIT, JOINT_CHANGE, NAMED
+from ionian.model_check.traces.reasons import Reason
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+from ionian.spec.raft import Node
+from ionian.spec.raft_family import members as spec
 
 
 class Members:

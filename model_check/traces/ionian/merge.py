@@ -16,11 +16,11 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from pathlib import Path
 
-from model_check.behaviour.input_lines import InputError, at_its_place
-from model_check.behaviour.inputs.file import InputFile, readable
-from model_check.behaviour.inputs.log_lines import Fields
-from model_check.traces.ionian.lines import NOTE, Line, Message, Shown
-from model_check.traces.ionian.logged import LoggedTrace
+from ionian.model_check.shared.inputs.file import InputFile, readable
+from ionian.model_check.shared.inputs.input_lines import InputError, at_its_place
+from ionian.model_check.shared.inputs.log_lines import Fields
+from ionian.model_check.traces.ionian.lines import NOTE, Line, Message, Shown
+from ionian.model_check.traces.ionian.logged import LoggedTrace
 
 
 class _Log:

@@ -7,10 +7,10 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from model_check.traces.ionian.late_messages import Leadership
-from model_check.traces.ionian.lines import MESSAGES, Configuration, Message, ShownEntry
-from model_check.traces.ionian.steps import HANDLERS, Steps
-from model_check.traces.raft_rules import (
+from ionian.model_check.traces.ionian.late_messages import Leadership
+from ionian.model_check.traces.ionian.lines import MESSAGES, Configuration, Message, ShownEntry
+from ionian.model_check.traces.ionian.steps import HANDLERS, Steps
+from ionian.model_check.traces.raft_rules import (
     ACKNOWLEDGES_ITS_LOG,
     CANDIDATE_ASKS,
     ENTRIES_FROM_LOG,
@@ -21,10 +21,10 @@ from model_check.traces.raft_rules import (
     SNAPSHOT_REPLACES,
     STATES_ITS_LOG,
 )
-from model_check.traces.reasons import entries, short, two_values, wrong_fields
-from model_check.traces.verdict import TraceMismatch
-from spec.raft import AppendEntries, Role
-from spec.replicated_log import Entry, Index
+from ionian.model_check.traces.reasons import entries, short, two_values, wrong_fields
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Entry, Index
+from ionian.spec.raft import AppendEntries, Role
 
 MAKERS = {
     "request_vote": ("timeout", "vote_requests", "candidate"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
-from model_check.traces.ionian.lines import Line
+from ionian.model_check.traces.ionian.lines import Line
 
 
 @dataclass

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
-from model_check.behaviour.refusal import Refusal
-from model_check.traces import raft_rules
-from model_check.traces.ionian.lines import Line, Shown
-from model_check.traces.raft_rules import NAMED
-from model_check.traces.reasons import (
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.traces import raft_rules
+from ionian.model_check.traces.ionian.lines import Line, Shown
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.model_check.traces.reasons import (
     Reason,
     accepts_stale,
     commit_falls,
@@ -27,12 +27,12 @@ from model_check.traces.reasons import (
     term_falls,
     without_majority,
 )
-from model_check.traces.verdict import TraceMismatch
-from spec.raft import Node
-from spec.replicated_log import Index
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft import Node
 
 if TYPE_CHECKING:
-    from model_check.traces.ionian.steps import Steps
+    from ionian.model_check.traces.ionian.steps import Steps
 
 _LEADERS_DEEDS = {
     "client_request": "append an entry of its own",

@@ -12,13 +12,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from model_check.traces.ionian.lines import Line, Message, Shown
-from model_check.traces.ionian.steps import Steps
-from model_check.traces.raft_rules import NAMED, STARTS_AS_FOLLOWER
-from model_check.traces.reasons import short
-from model_check.traces.verdict import TraceMismatch
-from spec.raft import AppendEntries, Node, Role
-from spec.replicated_log import Index, Term
+from ionian.model_check.traces.ionian.lines import Line, Message, Shown
+from ionian.model_check.traces.ionian.steps import Steps
+from ionian.model_check.traces.raft_rules import NAMED, STARTS_AS_FOLLOWER
+from ionian.model_check.traces.reasons import short
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.raft import AppendEntries, Node, Role
 
 MOST_TRIES = 3_000
 """The search tries at most this many explanations of one start."""

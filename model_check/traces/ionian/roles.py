@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from model_check.behaviour.run import Run
-from spec.raft import Node, Role
-from spec.replicated_log import Term
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.raft import Node, Role
 
 _INTO = {Role.LEADER: "become_leader", Role.FOLLOWER: "abdicate", Role.CANDIDATE: "timeout"}
 

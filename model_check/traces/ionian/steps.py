@@ -1,4 +1,4 @@
-"""Explains a line in Ionian's format by steps of `spec/any_raft.py`.
+"""Explains a line in Ionian's format by steps of `spec/raft_family/any_raft.py`.
 
 The first step handles the received message, and the others lead to the state shown.
 """
@@ -12,12 +12,12 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any
 
-from model_check.behaviour.refusal import false_helpers
-from model_check.behaviour.run import Run
-from model_check.traces.ionian.commit_news import Commit, CommitNews
-from model_check.traces.ionian.given_disks import GivenDisk, common_length
-from model_check.traces.ionian.late_messages import Leadership
-from model_check.traces.ionian.lines import (
+from ionian.model_check.shared.explaining.refusal import false_helpers
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.ionian.commit_news import Commit, CommitNews
+from ionian.model_check.traces.ionian.given_disks import GivenDisk, common_length
+from ionian.model_check.traces.ionian.late_messages import Leadership
+from ionian.model_check.traces.ionian.lines import (
     LIMIT,
     Configuration,
     Header,
@@ -26,16 +26,16 @@ from model_check.traces.ionian.lines import (
     Shown,
     ShownEntry,
 )
-from model_check.traces.ionian.members import Members, forbidden_change
-from model_check.traces.ionian.reasons import state_mismatch, step_mismatch
-from model_check.traces.ionian.roles import steps_to_role
-from model_check.traces.raft_rules import ENTRIES_OF_ITS_TERM
-from model_check.traces.verdict import TraceMismatch
-from spec.any_raft import AnyRaft
-from spec.language import Scope, Seq, Set, State, Window
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
-from spec.raft import Leadership as Leader
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.model_check.traces.ionian.members import Members, forbidden_change
+from ionian.model_check.traces.ionian.reasons import state_mismatch, step_mismatch
+from ionian.model_check.traces.ionian.roles import steps_to_role
+from ionian.model_check.traces.raft_rules import ENTRIES_OF_ITS_TERM
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import Scope, Seq, Set, State, Window
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
+from ionian.spec.raft import Leadership as Leader
+from ionian.spec.raft_family.any_raft import AnyRaft
 
 HUGE = 2 * LIMIT
 """A bound that no run reaches.

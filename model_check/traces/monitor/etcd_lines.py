@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from model_check.traces.etcd.lines import Event
-from model_check.traces.monitor.logs import Prefix
-from model_check.traces.monitor.rules import Claim, Monitor, MonitorReport
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.monitor.logs import Prefix
+from ionian.model_check.traces.monitor.rules import Claim, Monitor, MonitorReport
 
 
 def monitor_events(events: Iterable[Event]) -> MonitorReport:

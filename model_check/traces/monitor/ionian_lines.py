@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
-from model_check.traces.monitor.logs import Prefix
-from model_check.traces.monitor.rules import Claim, Monitor, MonitorReport
+from ionian.model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
+from ionian.model_check.traces.monitor.logs import Prefix
+from ionian.model_check.traces.monitor.rules import Claim, Monitor, MonitorReport
 
 
 class LineMonitor:

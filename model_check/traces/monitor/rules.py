@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from operator import attrgetter
 from typing import NamedTuple
 
-from model_check.behaviour.wording import counted
-from model_check.traces.monitor.logs import Logs, Prefix
-from model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_COMMITTED_ENTRY, ONE_LEADER
+from ionian.model_check.shared.words.wording import counted
+from ionian.model_check.traces.monitor.logs import Logs, Prefix
+from ionian.model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_COMMITTED_ENTRY, ONE_LEADER
 
 PROPERTIES = {
     ONE_LEADER: "election_safety",

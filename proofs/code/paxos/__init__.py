@@ -1,6 +1,6 @@
 """The proof that each call of `impl/paxos` is some steps of `spec/paxos.py`, or none.
 
-`proofs/code.md` has the argument. A node may have any of the three roles.
+`proofs/code/README.md` has the argument. A node may have any of the three roles.
 
 - `scope.py`: what the proof covers, assumes and leaves out.
 - `fields.py`: which values each field may hold. `invariant.py`: how the fields relate to the spec.

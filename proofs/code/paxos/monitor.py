@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from conformance.paxos.mapping import translate
-from conformance.paxos.proof.fields import Fields
-from conformance.paxos.proof.invariant import ACCEPTOR, LEARNER, PROPOSER
-from conformance.paxos.proof.world import SymbolicTranslation, World, new_state
-from impl.host import events
-from impl.host.paxos_host import PaxosHost
-from impl.paxos import Message, Prepare, Promise
-from model_check.symbolic.proving.replays import complaint_of
-from model_check.symbolic.shapes.objects import check_listed
-from model_check.symbolic.spec.values import Members
-from model_check.symbolic.values.choices import mapped
+from ionian.conformance.paxos.mapping import translate
+from ionian.impl.host import events
+from ionian.impl.host.paxos_host import PaxosHost
+from ionian.impl.paxos import Message, Prepare, Promise
+from ionian.model_check.symbolic.proving.replays import complaint_of
+from ionian.model_check.symbolic.shapes.objects import check_listed
+from ionian.model_check.symbolic.spec.values import Members
+from ionian.model_check.symbolic.values.choices import mapped
+from ionian.proofs.code.paxos.fields import Fields
+from ionian.proofs.code.paxos.invariant import ACCEPTOR, LEARNER, PROPOSER
+from ionian.proofs.code.paxos.world import SymbolicTranslation, World, new_state
 
 
 def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int) -> str | None:

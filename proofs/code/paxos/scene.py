@@ -7,10 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, get_args
 
-from conformance.paxos.proof import fields
-from conformance.paxos.proof.scope import OPTIONS
-from conformance.paxos.proof.world import IDS, SymbolicTranslation, World, new_state
-from impl.paxos import (
+from ionian.impl.paxos import (
     Accept,
     Acceptor,
     Config,
@@ -27,20 +24,25 @@ from impl.paxos import (
     Ready,
     UsageError,
 )
-from impl.paxos.checks import LIMIT
-from model_check.symbolic.code import hooks
-from model_check.symbolic.code.loops import Frame
-from model_check.symbolic.proving.obligations import (
+from ionian.impl.paxos.checks import LIMIT
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.proving.obligations import (
     Random,
     Refused,
     call,
     result,
 )
-from model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
-from model_check.symbolic.shapes.constants import constant
-from model_check.symbolic.shapes.declared import claim_declared
-from model_check.symbolic.shapes.ids import any_ids, any_sender, any_stranger, one_and_the_others
-from model_check.symbolic.values.choices import (
+from ionian.model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
+from ionian.model_check.symbolic.shapes.constants import constant
+from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.shapes.ids import (
+    any_ids,
+    any_sender,
+    any_stranger,
+    one_and_the_others,
+)
+from ionian.model_check.symbolic.values.choices import (
     cases_of,
     choice,
     if_present,
@@ -50,14 +52,17 @@ from model_check.symbolic.values.choices import (
     resolve,
     same,
 )
-from model_check.symbolic.values.clusters import Cluster, any_member
-from model_check.symbolic.values.crowds import all_members
-from model_check.symbolic.values.lists import added_to, is_empty, length
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Claim, PathEnd
-from model_check.symbolic.values.terms import all_of, flag, ids_are_below, implies, not_
-from spec.language import Scope
-from spec.paxos import Paxos
+from ionian.model_check.symbolic.values.clusters import Cluster, any_member
+from ionian.model_check.symbolic.values.crowds import all_members
+from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd
+from ionian.model_check.symbolic.values.terms import all_of, flag, ids_are_below, implies, not_
+from ionian.proofs.code.paxos import fields
+from ionian.proofs.code.paxos.scope import OPTIONS
+from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
 
 OF_REPLIES = ("validity", "promises_report_votes")
 OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")

@@ -1,19 +1,19 @@
 """What the proof of `impl/paxos` covers, assumes and leaves out.
 
 The obligations, the verdict and `docs/evidence.md` come from this file. After a change
-here, run `python -m conformance.proof_page`.
+here, run `python -m ionian.generate.proof_scopes`.
 """
 
 from __future__ import annotations
 
-from model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
-from model_check.symbolic.shapes import AtLeast, Table
+from ionian.model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from ionian.model_check.symbolic.shapes import AtLeast, Table
 
 OPTIONS: Table = {"retry_ticks": AtLeast(1), "backoff_ticks": AtLeast(1)}
 """Each obligation holds for all of these values. A Config accepts no others."""
 
 SCOPE = Scope(
-    "impl.paxos",
+    "ionian.impl.paxos",
     __file__,
     covers="safety and validity for any id, ballot and value; roles may be separate",
     proved={

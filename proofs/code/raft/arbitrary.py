@@ -7,31 +7,31 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from conformance.raft.mapping import ROLES
-from conformance.raft.proof import fields
-from conformance.raft.proof.invariant import BUILT, INVARIANT, write_has_ended
-from conformance.raft.proof.scope import OPTIONS
-from conformance.raft.proof.world import Log, Watched, World, durable_raft, entry, new_state
-from impl.raft import Config, Entries, MemoryStorage, Raft, Role, Snapshot
-from impl.raft.progress import Progress
-from model_check.symbolic.code import hooks
-from model_check.symbolic.proving.obligations import Random, result
-from model_check.symbolic.shapes import Objects, Record, Shaped, build
-from model_check.symbolic.shapes.constants import constant
-from model_check.symbolic.shapes.ids import any_ids, one_and_the_others
-from model_check.symbolic.spec import values
-from model_check.symbolic.values.choices import is_none, mapped, one_of
-from model_check.symbolic.values.clusters import Cluster
-from model_check.symbolic.values.crowds import CrowdDict, CrowdList, all_members
-from model_check.symbolic.values.lists import Items, List, list_of
-from model_check.symbolic.values.rows import Rows
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.tables import dict_of
-from model_check.symbolic.values.terms import all_of, any_of, flag, number
-from model_check.symbolic.values.writes import fields_of
-from proofs import shipped_proof
-from spec.language import ir
+from ionian.conformance.raft.mapping import ROLES
+from ionian.impl.raft import Config, Entries, MemoryStorage, Raft, Role, Snapshot
+from ionian.impl.raft.progress import Progress
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.proving.obligations import Random, result
+from ionian.model_check.symbolic.shapes import Objects, Record, Shaped, build
+from ionian.model_check.symbolic.shapes.constants import constant
+from ionian.model_check.symbolic.shapes.ids import any_ids, one_and_the_others
+from ionian.model_check.symbolic.spec import values
+from ionian.model_check.symbolic.values.choices import is_none, mapped, one_of
+from ionian.model_check.symbolic.values.clusters import Cluster
+from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdList, all_members
+from ionian.model_check.symbolic.values.lists import Items, List, list_of
+from ionian.model_check.symbolic.values.rows import Rows
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.tables import dict_of
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs import shipped_proof
+from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.invariant import BUILT, INVARIANT, write_has_ended
+from ionian.proofs.code.raft.scope import OPTIONS
+from ionian.proofs.code.raft.world import Log, Watched, World, durable_raft, entry, new_state
+from ionian.spec.language import ir
 
 OF_A_NODE = ("commit_within_log", "logs_end_in_reached_terms")
 """The spec's lemmas that every call may use."""

@@ -10,19 +10,19 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from conformance.raft.proof.arbitrary import Scene, any_log, columns
-from conformance.raft.proof.world import SymbolicNames
-from conformance.raft.translation import spec_message
-from impl.raft import Entries, messages, removal
-from impl.raft.messages import LIMIT, Message
-from model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
-from model_check.symbolic.values.choices import type_of
-from model_check.symbolic.values.clusters import is_unseen
-from model_check.symbolic.values.lists import holds_item, items_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
-from model_check.symbolic.values.writes import fields_of
-from spec import durable_raft
+from ionian.conformance.raft.translation import spec_message
+from ionian.impl.raft import Entries, messages, removal
+from ionian.impl.raft.messages import LIMIT, Message
+from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
+from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.clusters import is_unseen
+from ionian.model_check.symbolic.values.lists import holds_item, items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.arbitrary import Scene, any_log, columns
+from ionian.proofs.code.raft.world import SymbolicNames
+from ionian.spec.raft_family import durable_raft
 
 Probe: Any = durable_raft.Probe
 Echo: Any = durable_raft.Echo

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from conformance.raft.proof.arbitrary import any_log, columns
-from conformance.raft.proof.scope import SCOPE, is_covered, is_excluded
-from impl.raft import Config, ConfigError, Entries
-from model_check.symbolic.proving.obligations import result
-from model_check.symbolic.proving.scope import any_accepted
-from model_check.symbolic.values.choices import same
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.streams import yielded_by
-from model_check.symbolic.values.terms import all_of, any_of, number
+from ionian.impl.raft import Config, ConfigError, Entries
+from ionian.model_check.symbolic.proving.obligations import result
+from ionian.model_check.symbolic.proving.scope import any_accepted
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.streams import yielded_by
+from ionian.model_check.symbolic.values.terms import all_of, any_of, number
+from ionian.proofs.code.raft.arbitrary import any_log, columns
+from ionian.proofs.code.raft.scope import SCOPE, is_covered, is_excluded
 
 
 def config(nodes: int) -> None:

@@ -9,26 +9,26 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from conformance.raft.proof import reads
-from conformance.raft.proof.arbitrary import Scene
-from conformance.raft.proof.arrivals import RELEASED, Arrival, Echo
-from conformance.raft.proof.ownership import Ownership
-from conformance.raft.proof.scope import RESERVED
-from conformance.raft.proof.world import Log, SymbolicNames, World, as_log, entry
-from conformance.raft.translation import spec_message
-from impl.raft import Ready, Role, TermsExhausted, messages, removal
-from impl.raft.messages import Message
-from model_check.symbolic.proving.obligations import Refused, call
-from model_check.symbolic.shapes.declared import claim_declared
-from model_check.symbolic.spec import values
-from model_check.symbolic.spec.values import agree
-from model_check.symbolic.values.choices import cases_of, is_none, resolve, same
-from model_check.symbolic.values.lists import added_to, length
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
-from model_check.symbolic.values.writes import fields_of
-from spec import raft
+from ionian.conformance.raft.translation import spec_message
+from ionian.impl.raft import Ready, Role, TermsExhausted, messages, removal
+from ionian.impl.raft.messages import Message
+from ionian.model_check.symbolic.proving.obligations import Refused, call
+from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.spec import values
+from ionian.model_check.symbolic.spec.values import agree
+from ionian.model_check.symbolic.values.choices import cases_of, is_none, resolve, same
+from ionian.model_check.symbolic.values.lists import added_to, length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.arbitrary import Scene
+from ionian.proofs.code.raft.arrivals import RELEASED, Arrival, Echo
+from ionian.proofs.code.raft.ownership import Ownership
+from ionian.proofs.code.raft.scope import RESERVED
+from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
+from ionian.spec import raft
 
 T = TypeVar("T")
 _WAITS = {

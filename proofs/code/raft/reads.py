@@ -6,11 +6,11 @@ in a leader's term, and each answer must be right for that beginning.
 
 from __future__ import annotations
 
-from conformance.raft.proof.world import Variables, World
-from impl.raft import Role
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import all_of, greatest, implies, ite, not_
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, greatest, implies, ite, not_
+from ionian.proofs.code.raft.world import Variables, World
 
 _IS_NOT_BEHIND = Claim(
     "The index of a read is at least that at which the spec has begun it.",

@@ -6,21 +6,21 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
-from conformance.raft.proof import fields
-from conformance.raft.proof.arbitrary import any_cache
-from conformance.raft.proof.invariant import (
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.values.choices import is_none, type_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import implies, number
+from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.arbitrary import any_cache
+from ionian.proofs.code.raft.invariant import (
     INVARIANT,
     OF_FOLLOWERS,
     cached_run_is_the_tail,
     waiting_reads_need_later_rounds,
 )
-from conformance.raft.proof.judge import Judge
-from impl.raft import Role
-from model_check.symbolic.code.loops import Frame
-from model_check.symbolic.values.choices import is_none, type_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import implies, number
+from ionian.proofs.code.raft.judge import Judge
 
 
 class Answering(Frame):

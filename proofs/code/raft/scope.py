@@ -1,17 +1,17 @@
 """What the proof of `impl/raft` covers, assumes and leaves out.
 
 The obligations, the verdict and `docs/evidence.md` come from this file. After a change
-here, run `python -m conformance.proof_page`.
+here, run `python -m ionian.generate.proof_scopes`.
 """
 
 from __future__ import annotations
 
-from impl.raft import Config
-from model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
-from model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
-from model_check.symbolic.values.clusters import LIMIT
-from model_check.symbolic.values.lists import holds_item
-from model_check.symbolic.values.terms import all_of, any_of, not_
+from ionian.impl.raft import Config
+from ionian.model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
+from ionian.model_check.symbolic.values.clusters import LIMIT
+from ionian.model_check.symbolic.values.lists import holds_item
+from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 
 OPTIONS: Table = {
     "election_ticks": AtLeast(2),
@@ -64,7 +64,7 @@ CHANGES = Limit(
     "Raft.change_members* Members.* members_in Snapshot.members",
 )
 SCOPE = Scope(
-    "impl.raft",
+    "ionian.impl.raft",
     __file__,
     covers="safety for any id, option, log and snapshot; torn writes; ReadIndex",
     proved={

@@ -10,25 +10,25 @@ import copy
 from dataclasses import replace
 from typing import Any
 
-from conformance.raft.proof.arbitrary import Scene
-from conformance.raft.proof.arrivals import RELEASED
-from conformance.raft.proof.invariant import storage_has, write_has_ended
-from conformance.raft.proof.judge import Judge, describe
-from conformance.raft.proof.rounds import Sending
-from conformance.raft.proof.world import World, as_log, entry
-from impl.raft import Entries, MemoryStorage, Raft, Ready, StorageError, TermsExhausted
-from model_check.symbolic.code.joins import join
-from model_check.symbolic.proving.obligations import Refused, call, result
-from model_check.symbolic.shapes import Shaped, build
-from model_check.symbolic.shapes.declared import claim_declared
-from model_check.symbolic.spec.values import agree
-from model_check.symbolic.values.choices import if_present, one_of, resolve, same
-from model_check.symbolic.values.lists import is_empty, length
-from model_check.symbolic.values.run import Fact, now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import all_of, not_, number
-from spec import raft
-from spec.durable_raft import DurableRaft
+from ionian.impl.raft import Entries, MemoryStorage, Raft, Ready, StorageError, TermsExhausted
+from ionian.model_check.symbolic.code.joins import join
+from ionian.model_check.symbolic.proving.obligations import Refused, call, result
+from ionian.model_check.symbolic.shapes import Shaped, build
+from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.spec.values import agree
+from ionian.model_check.symbolic.values.choices import if_present, one_of, resolve, same
+from ionian.model_check.symbolic.values.lists import is_empty, length
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, not_, number
+from ionian.proofs.code.raft.arbitrary import Scene
+from ionian.proofs.code.raft.arrivals import RELEASED
+from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
+from ionian.proofs.code.raft.judge import Judge, describe
+from ionian.proofs.code.raft.rounds import Sending
+from ionian.proofs.code.raft.world import World, as_log, entry
+from ionian.spec import raft
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 _HAS_HARD_STATE = Claim(
     "A Ready brings the term and the vote to the storage.",

@@ -5,13 +5,13 @@ The argument is that of Paxos. With leases, the leader first waits for the older
 
 from __future__ import annotations
 
-from proofs.multi_paxos import MultiPaxosProof
-from spec.consensus import Value
-from spec.consensus_log import Slot
-from spec.language import Quorum, Scope, lemma, progress, quorums, rises, stage, steps_of
-from spec.multi_paxos import Accept, MultiPaxos, Time
-from spec.paxos import Prepare
-from spec.voting import Acceptor, Ballot
+from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.consensus_log import Slot
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Quorum, Scope, lemma, progress, quorums, rises, stage, steps_of
+from ionian.spec.paxos import Prepare
+from ionian.spec.paxos_family.multi_paxos import Accept, MultiPaxos, Time
 
 
 class MultiPaxosProgress(MultiPaxos):

@@ -1,6 +1,6 @@
 """Why Multi-Paxos is safe, for any number of slots.
 
-The lemmas form an inductive invariant of `spec/multi_paxos.py`.
+The lemmas form an inductive invariant of `spec/paxos_family/multi_paxos.py`.
 
 It is the argument of `paxos.py`, once for each slot. The slots share one thing, an acceptor's
 `max_bal`. A vote in another slot can only raise it, and no lemma minds a higher `max_bal`.
@@ -13,12 +13,12 @@ even later, some promise of each quorum reports.
 
 from __future__ import annotations
 
-from spec.consensus import Value
-from spec.consensus_log import Slot
-from spec.language import Option, lemma, quorums
-from spec.multi_paxos import Accepted, AppliedSlot, MultiPaxos, Time
-from spec.paxos import Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.consensus_log import Slot
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Option, lemma, quorums
+from ionian.spec.paxos import Proposal
+from ionian.spec.paxos_family.multi_paxos import Accepted, AppliedSlot, MultiPaxos, Time
 
 
 class MultiPaxosProof(MultiPaxos):

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.study.record import Claim, CodeNote, Moment, Property, Story
-from spec.language import Scope
-from spec.rules import paxos as rules
+from ionian.model_check.study.record import Claim, CodeNote, Moment, Property, Story
+from ionian.spec.language import Scope
+from ionian.spec.rules import paxos as rules
 
 _SCOPE = Scope(acceptor=3, ballot=2, value=2)
 
@@ -39,7 +39,7 @@ UNASKED_VOTES = Story(
         Moment("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
         Moment("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
     ),
-    mistake="proofs.properties.paxos_mistake:Impatient",
+    mistake="ionian.proofs.paxos.properties.mistake:Impatient",
 )
 
 AGREEMENT = Property(

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from spec.consensus import Value
-from spec.language import action, require
-from spec.paxos import Accepted, Paxos, Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import action, require
+from ionian.spec.paxos import Accepted, Paxos, Proposal
 
 
 class Impatient(Paxos, variant=True):

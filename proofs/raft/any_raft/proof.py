@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from proofs.deployed_raft import DeployedRaftProof
-from proofs.raft_history import Vote
-from spec.any_raft import AnyRaft
-from spec.language import action
-from spec.raft import Node
-from spec.replicated_log import Index
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+from ionian.proofs.raft.history import Vote
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import action
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.any_raft import AnyRaft
 
 
 class AnyRaftProof(DeployedRaftProof, AnyRaft):

@@ -1,4 +1,4 @@
-"""The parts of the proof of `spec/deployed_raft.py`, in the order in which to read them.
+"""The parts of the proof of `spec/raft_family/deployed_raft.py`, in the order in which to read them.
 
 `README.md` explains the argument, and `../deployed_raft.py` puts the parts together.
 

@@ -6,11 +6,11 @@ commits an entry meets the electors of the first later leader that would lack it
 
 from __future__ import annotations
 
-from proofs.deployed.configurations import DeployedConfigurations
-from proofs.deployed.history import Count
-from spec.language import Set, lemma
-from spec.raft import Node, Role
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.deployed.configurations import DeployedConfigurations
+from ionian.proofs.raft.deployed.history import Count
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Set, lemma
+from ionian.spec.raft import Node, Role
 
 
 class DeployedCommits(DeployedConfigurations):

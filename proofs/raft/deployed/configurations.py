@@ -6,9 +6,11 @@ one change that the entry's author chose. Two configurations that are near one e
 
 from __future__ import annotations
 
-from proofs.deployed.logs import DeployedLogs
-from spec.language import Seq, Set, lemma
-from spec.members import (
+from ionian.proofs.raft.deployed.logs import DeployedLogs
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+from ionian.spec.language import Seq, Set, lemma
+from ionian.spec.raft import Node, Role
+from ionian.spec.raft_family.members import (
     Configuration,
     differ_in_one,
     is_joint,
@@ -16,8 +18,6 @@ from spec.members import (
     is_small,
     keeps_joint_order,
 )
-from spec.raft import Node, Role
-from spec.replicated_log import Entry, Index, Term
 
 
 def may_follow(old: Configuration, new: Configuration) -> bool:

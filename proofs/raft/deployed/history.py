@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from proofs.raft import RaftProof
-from spec.deployed_raft import DeployedRaft
-from spec.language import History, Map, Option, Seq, Set, action, record
-from spec.members import Configuration, all_nodes
-from spec.raft import Node, RequestVote, Role
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import History, Map, Option, Seq, Set, action, record
+from ionian.spec.raft import Node, RequestVote, Role
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.members import Configuration, all_nodes
 
 
 @record

@@ -6,11 +6,11 @@ one of Raft keep its name: read "intact" for "choosable". No lemma here speaks o
 
 from __future__ import annotations
 
-from proofs.deployed.history import DeployedHistory
-from proofs.raft_history import Vote
-from spec.language import lemma
-from spec.raft import Node, Role
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.deployed.history import DeployedHistory
+from ionian.proofs.raft.history import Vote
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import lemma
+from ionian.spec.raft import Node, Role
 
 
 class DeployedLogs(DeployedHistory):

@@ -5,8 +5,8 @@ The lemmas stand in `deployed/`, and `deployed/README.md` explains them.
 
 from __future__ import annotations
 
-from proofs.deployed.drift import margin_covers_drift
-from proofs.deployed.reads import DeployedReads
+from ionian.proofs.raft.deployed.drift import margin_covers_drift
+from ionian.proofs.raft.deployed.reads import DeployedReads
 
 
 class DeployedRaftProof(DeployedReads):

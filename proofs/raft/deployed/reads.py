@@ -6,10 +6,10 @@ leader then confirm no read, and the later leader has waited until the lease was
 
 from __future__ import annotations
 
-from proofs.deployed.commits import DeployedCommits
-from spec.language import History, Map, action, lemma
-from spec.raft import Node, Role
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.deployed.commits import DeployedCommits
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import History, Map, action, lemma
+from ionian.spec.raft import Node, Role
 
 
 class DeployedReads(DeployedCommits):

@@ -1,4 +1,4 @@
-"""The parts of the proof of `spec/durable_raft.py`, in the order in which to read them.
+"""The parts of the proof of `spec/raft_family/durable_raft.py`, in the order in which to read them.
 
 `../durable_raft.py` explains the argument, and puts the parts together.
 

@@ -7,10 +7,10 @@ Each is a theorem: it follows from the other lemmas.
 
 from __future__ import annotations
 
-from proofs.durable.reads import DurableReads
-from spec.durable_raft import DurableRaft
-from spec.language import lemma
-from spec.raft import Leadership, Node, Role
+from ionian.proofs.raft.durable.reads import DurableReads
+from ionian.spec.language import lemma
+from ionian.spec.raft import Leadership, Node, Role
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
 class FactsForTheCode(DurableReads):

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from proofs.deployed_raft import DeployedRaftProof
-from spec.durable_raft import DurableRaft, Moment, Round
-from spec.language import History, Map, Quorum, Seq, Set, action
-from spec.raft import Node
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import History, Map, Quorum, Seq, Set, action
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
 
 
 class DurableHistory(DeployedRaftProof, DurableRaft):

@@ -6,11 +6,11 @@ that the disk has acknowledged.
 
 from __future__ import annotations
 
-from proofs.durable.votes import DurableVotes
-from spec.durable_raft import DurableRaft
-from spec.language import Set, action_property, lemma
-from spec.raft import Node, Role
-from spec.replicated_log import Term
+from ionian.proofs.raft.durable.votes import DurableVotes
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.language import Set, action_property, lemma
+from ionian.spec.raft import Node, Role
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
 class DurableLogs(DurableVotes):

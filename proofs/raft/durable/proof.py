@@ -1,16 +1,16 @@
 """Why DurableRaft is safe, for any number of nodes, crashes, reads, leases and changes of members.
 
-The lemmas of `proofs/deployed/` still speak of the memory. The lemmas in `durable/` say that a
+The lemmas of `proofs/raft/deployed/` still speak of the memory. The lemmas in `durable/` say that a
 crash keeps them true: each has a form for the last Ready and one for the disk. Configurations need
 no such form, because a node's configuration follows from its log.
 """
 
 from __future__ import annotations
 
-from proofs.deployed.drift import rates_bound_the_timers
-from proofs.deployed_raft import DeployedRaftProof
-from proofs.durable.for_the_code import FactsForTheCode
-from spec.durable_raft import DurableRaft
+from ionian.proofs.raft.deployed.drift import rates_bound_the_timers
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+from ionian.proofs.raft.durable.for_the_code import FactsForTheCode
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
 class DurableRaftProof(FactsForTheCode):

@@ -10,11 +10,11 @@ log have ended. Its wait began after those leases, and no clock lets a lease out
 
 from __future__ import annotations
 
-from proofs.durable.logs import DurableLogs
-from spec.durable_raft import DurableRaft, Probe
-from spec.language import History, Map, Set, action, lemma
-from spec.raft import Leadership, Node, Role
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.durable.logs import DurableLogs
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import History, Map, Set, action, lemma
+from ionian.spec.raft import Leadership, Node, Role
+from ionian.spec.raft_family.durable_raft import DurableRaft, Probe
 
 
 class DurableReads(DurableLogs):

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from proofs.durable.history import DurableHistory
-from spec.durable_raft import DurableRaft
-from spec.language import lemma
-from spec.raft import Node, Role
+from ionian.proofs.raft.durable.history import DurableHistory
+from ionian.spec.language import lemma
+from ionian.spec.raft import Node, Role
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
 class DurableVotes(DurableHistory):

@@ -12,11 +12,11 @@ The spec has no clock. So the two assumptions about time speak of the order of s
 
 from __future__ import annotations
 
-from proofs.progress.raft_commit import RaftCommit
-from spec.language import Quorum, is_quorum, quorums, steps_of
-from spec.pre_vote import RaftWithPreVote
-from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
-from spec.replicated_log import Term
+from ionian.proofs.raft.progress.commit import RaftCommit
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.language import Quorum, is_quorum, quorums, steps_of
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
+from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
 
 class RaftAssumptions(RaftCommit):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from proofs.progress.raft_figure_2 import RaftFigure2
-from proofs.progress.raft_lemmas import ABOUT_ENTRIES, Sending
-from spec.language import Quorum, progress, rises, stage, steps_of
-from spec.pre_vote import RaftWithPreVote
-from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.progress.figure_2 import RaftFigure2
+from ionian.proofs.raft.progress.lemmas import ABOUT_ENTRIES, Sending
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Quorum, progress, rises, stage, steps_of
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
+from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
 
 class RaftCommit(RaftFigure2):

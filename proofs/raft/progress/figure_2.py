@@ -5,11 +5,11 @@ In all helpers, `leader` is the node that is to lead in `term`.
 
 from __future__ import annotations
 
-from proofs.progress.raft_lemmas import ABOUT_VOTES, RaftLemmas
-from spec.language import Quorum, Set, meanwhile, progress, rises, stage, steps_of
-from spec.pre_vote import RaftWithPreVote
-from spec.raft import AppendEntries, Node, Raft, RequestVote, Role, VoteReply
-from spec.replicated_log import Term
+from ionian.proofs.raft.progress.lemmas import ABOUT_VOTES, RaftLemmas
+from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.language import Quorum, Set, meanwhile, progress, rises, stage, steps_of
+from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote, Role, VoteReply
+from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
 
 class RaftFigure2(RaftLemmas):

@@ -7,11 +7,11 @@ sent, and only a due message must arrive. No guard reads these variables.
 
 from __future__ import annotations
 
-from proofs.raft import RaftProof
-from spec.language import History, Quorum, Set, action, lemma, quorums, record
-from spec.pre_vote import RaftWithPreVote
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role
-from spec.replicated_log import Index, Term, Value
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.replicated_log import Index, Term, Value
+from ionian.spec.language import History, Quorum, Set, action, lemma, quorums, record
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role
+from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
 ABOUT_VOTES = (
     "candidates_have_asked",

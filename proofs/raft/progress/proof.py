@@ -7,11 +7,11 @@ stand in `raft_commit.py`. `raft_assumptions.py` says what is assumed.
 
 from __future__ import annotations
 
-from proofs.progress.raft_assumptions import RaftAssumptions as Given
-from proofs.progress.raft_lemmas import ABOUT_ENTRIES, ABOUT_VOTES
-from spec.language import Quorum, Scope, meanwhile, progress, quorums, rises, stage
-from spec.raft import AppendEntries, AppendReply, Node, Role
-from spec.replicated_log import Index, Term
+from ionian.proofs.raft.progress.assumptions import RaftAssumptions as Given
+from ionian.proofs.raft.progress.lemmas import ABOUT_ENTRIES, ABOUT_VOTES
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Quorum, Scope, meanwhile, progress, quorums, rises, stage
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Role
 
 _NEVER = (*Given.FAULTS, *Given.BAD_TIMING)
 _TIMERS = (Given.asking, Given.standing)

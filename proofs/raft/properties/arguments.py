@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.study.record import Claim, CodeNote, Property
-from proofs.properties import raft_stories as stories
-from spec.rules import raft as rules
+from ionian.model_check.study.record import Claim, CodeNote, Property
+from ionian.proofs.raft.properties import stories as stories
+from ionian.spec.rules import raft as rules
 
 ELECTION_SAFETY = Property(
     "election_safety",

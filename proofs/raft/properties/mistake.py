@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from spec.language import action, require
-from spec.raft import Node, Raft, Role
-from spec.replicated_log import Index
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import action, require
+from ionian.spec.raft import Node, Raft, Role
 
 
 class Cancelling(Raft, variant=True):

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from model_check.study.record import Moment, Story
-from spec.rules import raft as rules
-from spec.rules.raft import ONE_TERM, TWO_TERMS
+from ionian.model_check.study.record import Moment, Story
+from ionian.spec.rules import raft as rules
+from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
 
 Steps = tuple[str, ...]
 
@@ -74,7 +74,7 @@ CANCELLED_REQUEST = Story(
         Moment("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
         Moment("n1 deletes the entry", ("cancel_request(n=n1)",)),
     ),
-    mistake="proofs.properties.raft_mistake:Cancelling",
+    mistake="ionian.proofs.raft.properties.mistake:Cancelling",
     moral="n1's next entry would have the index and the term of n3's entry, but another command.",
 )
 

@@ -6,8 +6,8 @@ import enum
 from dataclasses import replace
 from typing import Any
 
-from spec.language import ir
-from spec.language.edge.conditions import (
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import (
     TRUE,
     all_of,
     below,
@@ -17,9 +17,9 @@ from spec.language.edge.conditions import (
     for_all,
     negated,
 )
-from spec.language.edge.flow import Flow, Sorts, kept_parts
-from spec.language.edge.inlining import Inliner, with_parts
-from spec.language.types import (
+from ionian.spec.language.edge.flow import Flow, Sorts, kept_parts
+from ionian.spec.language.edge.inlining import Inliner, with_parts
+from ionian.spec.language.types import (
     BOOL,
     INT,
     MapType,

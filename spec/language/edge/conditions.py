@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from spec.language import ir
-from spec.language.types import BOOL, INT, OptionType, SeqType, WindowType
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, INT, OptionType, SeqType, WindowType
 
 TRUE = ir.Const(type=BOOL, value=True)
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, TypeAlias
 
-from spec.language import ir
-from spec.language.edge.inlining import Inliner, with_parts
-from spec.language.types import SeqType, SortType, sorts_of
+from ionian.spec.language import ir
+from ionian.spec.language.edge.inlining import Inliner, with_parts
+from ionian.spec.language.types import SeqType, SortType, sorts_of
 
 Sorts: TypeAlias = frozenset[SortType]
 Block: TypeAlias = tuple[ir.Statement, ...]

@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
 from typing import Any, TypeVar
 
-from spec.language import ir
-from spec.language.edge.conditions import TRUE, defined_if
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import TRUE, defined_if
 
 N = TypeVar("N")
 _PARTS = (ir.Expr, ir.Statement, ir.Binder, ir.Domain)

@@ -10,11 +10,11 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from spec.language import ir
-from spec.language.edge.conditions import TRUE, all_of, below, branch, for_all
-from spec.language.edge.flow import Block, Change, Flow, continued, given, kept, reads
-from spec.language.edge.inlining import with_parts
-from spec.language.types import is_ordered
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import TRUE, all_of, below, branch, for_all
+from ionian.spec.language.edge.flow import Block, Change, Flow, continued, given, kept, reads
+from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.types import is_ordered
 
 
 class Undecided(Exception):

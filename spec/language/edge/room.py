@@ -5,12 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 
-from spec.language import ir
-from spec.language.context import Context
-from spec.language.edge.capping import Capping, Sums
-from spec.language.edge.flow import Flow, given, sort_of_sum
-from spec.language.edge.steps import explicit
-from spec.language.types import (
+from ionian.spec.language import ir
+from ionian.spec.language.context import Context
+from ionian.spec.language.edge.capping import Capping, Sums
+from ionian.spec.language.edge.flow import Flow, given, sort_of_sum
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import (
     INT,
     MapType,
     OptionType,

@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from spec.language import ir
-from spec.language.context import active
-from spec.language.edge.flow import continued
-from spec.language.edge.lookups import lookups
-from spec.language.edge.steps import Explicit, explicit, place_of_store
-from spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
-from spec.language.values import Map, Ordered, Seq, Undefined, Window
-from spec.language.values.containers import NoEntry
+from ionian.spec.language import ir
+from ionian.spec.language.context import active
+from ionian.spec.language.edge.flow import continued
+from ionian.spec.language.edge.lookups import lookups
+from ionian.spec.language.edge.steps import Explicit, explicit, place_of_store
+from ionian.spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
+from ionian.spec.language.values import Map, Ordered, Seq, Undefined, Window
+from ionian.spec.language.values.containers import NoEntry
 
 UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
 """What CPython raises for an expression without a value, such as a field of None."""

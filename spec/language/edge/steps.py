@@ -7,19 +7,19 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from spec.language import ir
-from spec.language.edge.capping import Capping, Sums
-from spec.language.edge.conditions import TRUE, all_of
-from spec.language.edge.flow import Block, Change, Flow, Sorts, continued, given
-from spec.language.edge.inlining import with_parts
-from spec.language.edge.lookups import (
+from ionian.spec.language import ir
+from ionian.spec.language.edge.capping import Capping, Sums
+from ionian.spec.language.edge.conditions import TRUE, all_of
+from ionian.spec.language.edge.flow import Block, Change, Flow, Sorts, continued, given
+from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.edge.lookups import (
     Undecided,
     lookup_at,
     lookups,
     maps_on_the_way_out,
     where_evaluated,
 )
-from spec.language.types import BOOL, INT, SortType, Type
+from ionian.spec.language.types import BOOL, INT, SortType, Type
 
 
 @dataclass(frozen=True)

@@ -12,6 +12,6 @@ Modules:
 - `analysis.py`: walks the IR.
 """
 
-from spec.language.ir.analysis import *  # noqa: F403  # engines write `ir.walk`
-from spec.language.ir.definitions import *  # noqa: F403  # engines write `ir.Store`
-from spec.language.ir.expressions import *  # noqa: F403  # engines write `ir.Read`
+from ionian.spec.language.ir.analysis import *  # noqa: F403  # engines write `ir.walk`
+from ionian.spec.language.ir.definitions import *  # noqa: F403  # engines write `ir.Store`
+from ionian.spec.language.ir.expressions import *  # noqa: F403  # engines write `ir.Read`

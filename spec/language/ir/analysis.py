@@ -6,8 +6,8 @@ import functools
 from dataclasses import dataclass
 from typing import Any
 
-from spec.language.ir import expressions as e
-from spec.language.ir.definitions import (
+from ionian.spec.language.ir import expressions as e
+from ionian.spec.language.ir.definitions import (
     Insert,
     Perform,
     Procedure,
@@ -16,8 +16,8 @@ from spec.language.ir.definitions import (
     Statement,
     Store,
 )
-from spec.language.ir.expressions import Expr
-from spec.language.types import MapType, Type
+from ionian.spec.language.ir.expressions import Expr
+from ionian.spec.language.types import MapType, Type
 
 
 def is_variable(expr: Expr) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from spec.language.ir.expressions import (
+from ionian.spec.language.ir.expressions import (
     NOWHERE,
     OPTIONAL,
     Binder,
@@ -19,7 +19,7 @@ from spec.language.ir.expressions import (
     Place,
     QuorumDomain,
 )
-from spec.language.types import KeyType, MapType, SortType, Type, are_channels
+from ionian.spec.language.types import KeyType, MapType, SortType, Type, are_channels
 
 
 class Statement(Node):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import dataclass_transform
 
-from spec.language.errors import SpecError
-from spec.language.types import SortType, Type
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.types import SortType, Type
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ from pathlib import Path
 from types import CodeType
 from typing import Any
 
-from spec.language.errors import SpecError, short_path
-from spec.language.source import first_line, read_text, top_level, tree_of_text
+from ionian.spec.language.errors import SpecError, short_path
+from ionian.spec.language.source import first_line, read_text, top_level, tree_of_text
 
 # `sysconfig` would import a module to say this, and `is_library` is asked within imports.
 _STANDARD_LIBRARY = str(Path(functools.__file__).parent)

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
 from types import CodeType, FunctionType
 
-from spec.language.live.functions import Definition, name_after_super, names_of
-from spec.language.live.marks import is_generated
+from ionian.spec.language.live.functions import Definition, name_after_super, names_of
+from ionian.spec.language.live.marks import is_generated
 
 
 def refuse_other_kind(method: Definition) -> None:

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from types import CodeType, FunctionType
 from typing import Any
 
-from spec.language.errors import SpecError
-from spec.language.ir import Place
-from spec.language.live.marks import Mark
-from spec.language.source import Source, first_line, read_text, tree_of_text
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.ir import Place
+from ionian.spec.language.live.marks import Mark
+from ionian.spec.language.source import Source, first_line, read_text, tree_of_text
 
 ABSENT = object()
 """The value of a name that a module or class does not have."""

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import TypeVar, cast
 
-from spec.language import ir
+from ionian.spec.language import ir
 
 T = TypeVar("T")
 

@@ -11,12 +11,19 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from types import FunctionType
 
-from spec.language import ir
-from spec.language.errors import SpecError, is_shipped
-from spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
-from spec.language.live.functions import Definition, names_of, read_function
-from spec.language.live.marks import KINDS, MARKED_HELPERS, Mark, is_generated, mark_of, mark_within
-from spec.language.source import ClassText, Source, class_text, find_class_text
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError, is_shipped
+from ionian.spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
+from ionian.spec.language.live.functions import Definition, names_of, read_function
+from ionian.spec.language.live.marks import (
+    KINDS,
+    MARKED_HELPERS,
+    Mark,
+    is_generated,
+    mark_of,
+    mark_within,
+)
+from ionian.spec.language.source import ClassText, Source, class_text, find_class_text
 
 _INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
 
@@ -228,7 +235,7 @@ def _kind_of(source: Source, decorator: ast.expr) -> str:
     found = source.value_of(decorator.func if isinstance(decorator, ast.Call) else decorator)
     if isinstance(found, Mark):
         return found.kind
-    ours = isinstance(found, FunctionType) and found.__module__ == "spec.language.decorators"
+    ours = isinstance(found, FunctionType) and found.__module__ == "ionian.spec.language.decorators"
     name = getattr(found, "__name__", "")
     return name if ours and name in KINDS else ""
 

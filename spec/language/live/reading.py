@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-from spec.language import ir
-from spec.language.ir import Helper, Property
-from spec.language.live.functions import ABSENT, Definition
-from spec.language.live.snapshots import Snapshot
-from spec.language.types import Type
+from ionian.spec.language import ir
+from ionian.spec.language.ir import Helper, Property
+from ionian.spec.language.live.functions import ABSENT, Definition
+from ionian.spec.language.live.snapshots import Snapshot
+from ionian.spec.language.types import Type
 
 F = TypeVar("F", bound=Callable[..., Any])
 _SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")

@@ -10,7 +10,7 @@ import enum
 from dataclasses import dataclass
 from typing import Any
 
-from spec.language.values import Map, Ordered, Sort
+from ionian.spec.language.values import Map, Ordered, Sort
 
 _CONTAINERS = (set, frozenset, tuple, list, dict, Map)
 

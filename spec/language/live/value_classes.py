@@ -8,10 +8,10 @@ from __future__ import annotations
 import dataclasses
 from types import FunctionType, MemberDescriptorType
 
-from spec.language.errors import SpecError
-from spec.language.ir import Place
-from spec.language.source import find_class_text
-from spec.language.types import EnumType, RecordType, SortType, Type
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.ir import Place
+from ionian.spec.language.source import find_class_text
+from ionian.spec.language.types import EnumType, RecordType, SortType, Type
 
 _OF_ALL = ("eq", "ne", "getattribute")
 _OF_NUMBERS = ("add", "sub", "mul", "floordiv", "mod")
@@ -21,8 +21,8 @@ _TRUSTED_MODULES = (
     "builtins",
     "enum",
     "abc",
-    "spec.language.values.records",
-    "spec.language.values.sorts",
+    "ionian.spec.language.values.records",
+    "ionian.spec.language.values.sorts",
 )
 
 

@@ -10,14 +10,14 @@ import builtins
 import inspect
 from types import BuiltinFunctionType, FunctionType
 
-from spec.language import ir
-from spec.language.errors import SpecError
-from spec.language.live.bytecode import is_compiled_from, refuse_stale_bytecode
-from spec.language.live.functions import ABSENT, Definition, place_of
-from spec.language.live.marks import PROGRESS_KINDS, is_generated, mark_of, mark_within
-from spec.language.live.reading import Reading
-from spec.language.live.value_classes import compare_types
-from spec.language.source import find_class_text
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.live.bytecode import is_compiled_from, refuse_stale_bytecode
+from ionian.spec.language.live.functions import ABSENT, Definition, place_of
+from ionian.spec.language.live.marks import PROGRESS_KINDS, is_generated, mark_of, mark_within
+from ionian.spec.language.live.reading import Reading
+from ionian.spec.language.live.value_classes import compare_types
+from ionian.spec.language.source import find_class_text
 
 _HOOKS = ("__getattribute__", "__setattr__")
 _BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "bool", "frozenset", "super")

@@ -8,7 +8,7 @@ All values are immutable, except that an action may assign to the entries of its
 - `functions.py`: `require`, `first`, `quorums` and the other functions that a spec calls.
 """
 
-from spec.language.values.aliases import (
+from ionian.spec.language.values.aliases import (
     Channels,
     Constant,
     Duplicating,
@@ -21,7 +21,7 @@ from spec.language.values.aliases import (
     Switch,
     Volatile,
 )
-from spec.language.values.containers import (
+from ionian.spec.language.values.containers import (
     Changeable,
     Map,
     Queues,
@@ -31,7 +31,7 @@ from spec.language.values.containers import (
     show,
     sort_key,
 )
-from spec.language.values.functions import (
+from ionian.spec.language.values.functions import (
     first,
     in_force,
     is_majority,
@@ -43,8 +43,15 @@ from spec.language.values.functions import (
     rule_id,
     subsets,
 )
-from spec.language.values.records import record
-from spec.language.values.sorts import ChannelSlot, Ordered, Position, Sort, Undefined, elements
+from ionian.spec.language.values.records import record
+from ionian.spec.language.values.sorts import (
+    ChannelSlot,
+    Ordered,
+    Position,
+    Sort,
+    Undefined,
+    elements,
+)
 
 __all__ = [
     "Changeable",

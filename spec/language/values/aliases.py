@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Never, TypeAlias, TypeVar
 
-from spec.language.values.containers import Map, Seq
-from spec.language.values.sorts import ChannelSlot
+from ionian.spec.language.values.containers import Map, Seq
+from ionian.spec.language.values.sorts import ChannelSlot
 
 T = TypeVar("T")
 K = TypeVar("K")

@@ -13,9 +13,9 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Any, Generic, TypeVar
 
-from spec.language.context import active
-from spec.language.errors import EmptyChannel
-from spec.language.values.sorts import Ordered, Position, Sort, Undefined, elements
+from ionian.spec.language.context import active
+from ionian.spec.language.errors import EmptyChannel
+from ionian.spec.language.values.sorts import Ordered, Position, Sort, Undefined, elements
 
 T = TypeVar("T")
 K = TypeVar("K")

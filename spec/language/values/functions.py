@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from types import CellType, FunctionType, GeneratorType
 from typing import Any, TypeVar, cast, get_args
 
-from spec.language.context import active
-from spec.language.errors import ForbiddenByRule, NotEnabled
-from spec.language.values.containers import sort_key
-from spec.language.values.sorts import Ordered, Sort, elements
+from ionian.spec.language.context import active
+from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
+from ionian.spec.language.values.containers import sort_key
+from ionian.spec.language.values.sorts import Ordered, Sort, elements
 
 T = TypeVar("T")
 S = TypeVar("S")

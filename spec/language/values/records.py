@@ -6,8 +6,8 @@ import dataclasses
 from collections.abc import Callable
 from typing import Any, ClassVar, TypeVar, cast, dataclass_transform
 
-from spec.language.errors import running_line
-from spec.language.values.containers import show
+from ionian.spec.language.errors import running_line
+from ionian.spec.language.values.containers import show
 
 T = TypeVar("T")
 

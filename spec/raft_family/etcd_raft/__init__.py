@@ -64,4 +64,4 @@ def __getattr__(name: str) -> object:
     """The spec is parsed only when somebody asks for it."""
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(import_module("spec.etcd_raft.protocol"), name)
+    return getattr(import_module("ionian.spec.raft_family.etcd_raft.protocol"), name)

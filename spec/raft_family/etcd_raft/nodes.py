@@ -1,11 +1,25 @@
-"""Nodes in `spec/etcd_raft/`: their state, elections, terms and disks. `replication.py` extends it.
+"""Nodes in `spec/raft_family/etcd_raft/`: their state, elections, terms and disks. `replication.py` extends it.
 
 Sections are those of Ongaro's dissertation (2014).
 """
 
 from __future__ import annotations
 
-from spec.etcd_raft.records import (
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import (
+    History,
+    Map,
+    Option,
+    Protocol,
+    Seq,
+    Set,
+    Volatile,
+    action,
+    in_force,
+    is_majority,
+    require,
+)
+from ionian.spec.raft_family.etcd_raft.records import (
     Change,
     Commitment,
     Config,
@@ -28,20 +42,6 @@ from spec.etcd_raft.records import (
     nobody,
     nothing,
 )
-from spec.language import (
-    History,
-    Map,
-    Option,
-    Protocol,
-    Seq,
-    Set,
-    Volatile,
-    action,
-    in_force,
-    is_majority,
-    require,
-)
-from spec.replicated_log import Index, Term
 
 
 class EtcdNodes(Protocol):

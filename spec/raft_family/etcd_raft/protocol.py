@@ -5,9 +5,9 @@ They say what must hold, what must be possible, and what bounds a search.
 
 from __future__ import annotations
 
-from spec.etcd_raft.records import Kind, Node, Role
-from spec.etcd_raft.replication import EtcdReplication
-from spec.language import Scope, Set, action_property, constraint, invariant, lane, witness
+from ionian.spec.language import Scope, Set, action_property, constraint, invariant, lane, witness
+from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Role
+from ionian.spec.raft_family.etcd_raft.replication import EtcdReplication
 
 
 class EtcdRaft(EtcdReplication):

@@ -1,11 +1,11 @@
-"""The sorts, messages and other records of `spec/etcd_raft/`."""
+"""The sorts, messages and other records of `spec/raft_family/etcd_raft/`."""
 
 from __future__ import annotations
 
 from enum import Enum
 
-from spec.language import Option, Ordered, Seq, Set, Sort, Window, record
-from spec.replicated_log import Index, Term
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Option, Ordered, Seq, Set, Sort, Window, record
 
 
 class Node(Sort):

@@ -1,4 +1,4 @@
-"""Logs in `spec/etcd_raft/`: replication, commits, membership changes, snapshots.
+"""Logs in `spec/raft_family/etcd_raft/`: replication, commits, membership changes, snapshots.
 
 Extends `nodes.py`.
 
@@ -7,8 +7,10 @@ Sections are those of Ongaro's dissertation (2014).
 
 from __future__ import annotations
 
-from spec.etcd_raft.nodes import EtcdNodes
-from spec.etcd_raft.records import (
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Option, Set, action, first, in_force, require
+from ionian.spec.raft_family.etcd_raft.nodes import EtcdNodes
+from ionian.spec.raft_family.etcd_raft.records import (
     Change,
     Commitment,
     Config,
@@ -22,8 +24,6 @@ from spec.etcd_raft.records import (
     log_of,
     nothing,
 )
-from spec.language import Option, Set, action, first, in_force, require
-from spec.replicated_log import Index, Term
 
 
 class EtcdReplication(EtcdNodes):

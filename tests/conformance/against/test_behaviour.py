@@ -6,19 +6,19 @@ from types import SimpleNamespace
 
 import pytest
 
-from conformance.against.behaviour import Behaviour
-from conformance.against.loading import Copy
-from conformance.against.outputs import Contrast, contrast
-from conformance.against.renames import renames_between
-from conformance.against.revision import read_working_tree
-from conformance.against.statements import Version
-from conformance.against.twins import OldCode
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.making.limits import limits_of, limits_restored
-from conformance.making.quorums import Weighted
-from impl.paxos import Accept, Accepted, Ballot
-from impl.raft import Entries
-from impl.raft.messages import AppendEntries
+from ionian.conformance.against.behaviour import Behaviour
+from ionian.conformance.against.loading import Copy
+from ionian.conformance.against.outputs import Contrast, contrast
+from ionian.conformance.against.renames import renames_between
+from ionian.conformance.against.revision import read_working_tree
+from ionian.conformance.against.statements import Version
+from ionian.conformance.against.twins import OldCode
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.scenarios.limits import limits_of, limits_restored
+from ionian.conformance.scenarios.quorums import Weighted
+from ionian.impl.paxos import Accept, Accepted, Ballot
+from ionian.impl.raft import Entries
+from ionian.impl.raft.messages import AppendEntries
 from tests.conformance.against.repositories import ROOT
 
 FILES = {file: text for file, text in read_working_tree(ROOT).items() if file.startswith("impl/")}
@@ -162,7 +162,7 @@ def test_a_limit_that_has_got_a_name_is_the_same_limit():
 
 def test_limits_that_were_equal_before_make_no_difference():
     behaviour, runs = compared("raft", ("MAX_BATCH_ENTRIES = 4096", "MAX_BATCH_ENTRIES = 1024"))
-    for name in limits_of("impl.raft"):
+    for name in limits_of("ionian.impl.raft"):
         with limits_restored():
             elected(runs).call([("limit", name, 1), ("propose_batch", 1), ("calm", 4)])
     assert behaviour.differing == 0

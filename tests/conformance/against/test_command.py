@@ -14,9 +14,9 @@ from itertools import takewhile
 import psutil
 import pytest
 
-from conformance.against.proof import Status, summary_of
-from conformance.code_proofs import subject_of
-from model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
+from ionian.conformance.against.proof import Status, summary_of
+from ionian.conformance.code_proofs import subject_of
+from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from tests.conformance.against.repositories import ROOT, Repository
 
 PAXOS = "refine impl paxos --against HEAD --seeds 1"
@@ -121,7 +121,7 @@ def test_a_difference_is_shown_and_fails_only_with_same(repository, tmp_path):
 
     found = repository.ionian(f"{MULTI_PAXOS} --same --full --json {tmp_path / 'result.json'}")
     assert found.status == 1
-    assert "from conformance.multi_paxos import MultiPaxosCluster" in found.text
+    assert "from ionian.conformance.multi_paxos import MultiPaxosCluster" in found.text
     result = json.loads((tmp_path / "result.json").read_text())
     assert (result["verdict"], result["against"]["runs"]) == ("differs", "conforms")
     assert result["against"]["behaviour"]["first_difference"]["old"] in found.text
@@ -151,9 +151,7 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
     line = repository.line_of(PROPOSER, "5_000_000")
     assert found.status == 3
     assert "Proof does not apply to this code, so the rest decides" in found.text
-    assert re.search(
-        "conformance/paxos/proof/invariant.py.* to do: .* use the new name", found.text
-    )
+    assert re.search("proofs/code/paxos/invariant.py.* to do: .* use the new name", found.text)
     assert re.search(r"not reached, but only for invalid input: proposer.py:\d+ ", found.text)
     assert "Behaviour differs" in found.text
     assert f"{PROPOSER}:{line} is never true: self._wait == 5000000" in found.text
@@ -183,7 +181,7 @@ def test_a_rename_in_raft_conforms_without_the_proof(repository, old, new, advic
     found = repository.ionian("refine impl raft --against HEAD --same --seed 2 --nodes 1")
     assert found.status == 0
     assert re.search(f"does not apply .* to do: .*{advice}", found.text)
-    assert "conformance/raft/proof/" in found.text
+    assert "proofs/code/raft/" in found.text
     assert "no statement is new; 1 name changed" in found.text
 
 
@@ -218,7 +216,10 @@ def test_a_revision_that_cannot_be_used_is_an_error(repository):
     shutil.rmtree(repository.folder / "impl" / "paxos")
     repository.commit()
     repository.git("checkout", "HEAD~2", "--", "impl")
-    reasons = {"HEAD": "has no impl/paxos", "HEAD^": "'Engine' from 'impl.paxos.machine' (impl/"}
+    reasons = {
+        "HEAD": "has no impl/paxos",
+        "HEAD^": "'Engine' from 'ionian.impl.paxos.machine' (impl/",
+    }
     for name, reason in reasons.items():
         found = repository.ionian(f"refine impl paxos --against {name}")
         assert (found.status, found.screen) == (2, "")

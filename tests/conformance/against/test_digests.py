@@ -2,8 +2,8 @@
 
 import pytest
 
-from conformance.against.digests import digests_of
-from conformance.against.statements import Version
+from ionian.conformance.against.digests import digests_of
+from ionian.conformance.against.statements import Version
 
 SOURCE = """
 from math import floor

@@ -4,10 +4,10 @@ from functools import cache
 
 import pytest
 
-from conformance.against.bench import Bench, RunName, Way
-from conformance.against.revision import Revision, read_working_tree
-from conformance.against.versions import Versions, root
-from conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
+from ionian.conformance.against.bench import Bench, RunName, Way
+from ionian.conformance.against.revision import Revision, read_working_tree
+from ionian.conformance.against.versions import Versions, root
+from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
 from tests.conformance.mutants import everyone
 
 QUICK = ("a candidate leads with one vote too few", "Promise leaves before the promise is on disk")

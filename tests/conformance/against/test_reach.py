@@ -6,14 +6,14 @@ from textwrap import dedent, indent
 
 import pytest
 
-from conformance.against.changes import Changes
-from conformance.against.exemptions import INVALID_INPUT, TRACING
-from conformance.against.loading import Copy
-from conformance.against.probes import Probes
-from conformance.against.reach import reach_of
-from conformance.against.revision import read_working_tree
-from conformance.against.statements import Version
-from conformance.making.limits import limits_restored, set_limit
+from ionian.conformance.against.changes import Changes
+from ionian.conformance.against.exemptions import INVALID_INPUT, TRACING
+from ionian.conformance.against.loading import Copy
+from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.reach import reach_of
+from ionian.conformance.against.revision import read_working_tree
+from ionian.conformance.against.statements import Version
+from ionian.conformance.scenarios.limits import limits_restored, set_limit
 from tests.conformance.against.repositories import ROOT
 
 FILE = "impl/raft/core.py"
@@ -29,7 +29,9 @@ class NotLeader(ProposalRefused): ...
 def version(source, **others):
     files = {"impl/__init__.py": "", "impl/raft/__init__.py": "", FILE: dedent(source) + ERRORS}
     files |= {f"impl/raft/{name}.py": dedent(text) for name, text in others.items()}
-    return Version({file: text.encode() for file, text in files.items()}, "impl.raft", "a test")
+    return Version(
+        {file: text.encode() for file, text in files.items()}, "ionian.impl.raft", "a test"
+    )
 
 
 def function(body):
@@ -46,8 +48,8 @@ def gaps(old, new, plain, featured=(), proved=()):
     changes = Changes(version(old), version(new), ["ProposalRefused"])
     both = Probes(changes.new, changes.added), Probes(changes.old, changes.removed)
     for probes, code in zip(both, (changes.new, changes.old), strict=True):
-        Copy(code.files, probes).module("impl.raft.core")
-        module = Copy(code.files).module("impl.raft.core")
+        Copy(code.files, probes).module("ionian.impl.raft.core")
+        module = Copy(code.files).module("ionian.impl.raft.core")
         probes.prepare(FILE, module)
         for has_features, values in ((False, plain), (True, featured)):
             probes.begin_run(has_features)
@@ -231,7 +233,7 @@ def test_probes_leave_the_results_and_the_code_as_they_were():
     changes = Changes(version(IDENTITY), version(function("return x and [x] or None")), ())
     probes, module = (
         Probes(changes.new, changes.added),
-        Copy(changes.new.files).module("impl.raft.core"),
+        Copy(changes.new.files).module("ionian.impl.raft.core"),
     )
     code = module.f.__code__
     probes.prepare(FILE, module)
@@ -243,7 +245,7 @@ def test_probes_leave_the_results_and_the_code_as_they_were():
 
 
 def test_an_implementation_has_its_host_and_what_it_imports():
-    files = Version(read_working_tree(ROOT), "impl.multi_paxos", "a test").trees.keys()
+    files = Version(read_working_tree(ROOT), "ionian.impl.multi_paxos", "a test").trees.keys()
     assert {"impl/paxos/ballot.py", "impl/host/host.py", "impl/multi_paxos/node.py"} <= files
     assert not {"impl/host/raft_host.py", "impl/raft/core.py"} & files
 
@@ -351,7 +353,7 @@ def test_only_the_proof_shows_that_a_new_threshold_is_never_crossed():
 def test_a_function_keeps_its_probes_while_a_literal_in_it_is_small():
     changes = Changes(version(IDENTITY), version(function("return min(x, 500)")), ())
     probes = Probes(changes.new, changes.added)
-    module = Copy(changes.new.files).module("impl.raft.core")
+    module = Copy(changes.new.files).module("ionian.impl.raft.core")
     probes.prepare(FILE, module)
     with limits_restored():
         set_limit(module.__package__, "500", 2)

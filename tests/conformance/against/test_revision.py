@@ -7,9 +7,9 @@ import shutil
 
 import pytest
 
-from conformance.against.revision import read_revision, read_working_tree
 from ionian.cli.main import run
-from spec.language import IonianError
+from ionian.conformance.against.revision import read_revision, read_working_tree
+from ionian.spec.language import IonianError
 from tests.conformance.against.repositories import Repository
 
 

@@ -12,18 +12,18 @@ from types import ModuleType
 
 import pytest
 
-from conformance.against.behaviour import Behaviour
-from conformance.against.bench import Bench, RunName, Way
-from conformance.against.crew import Crew
-from conformance.against.revision import Revision, read_working_tree
-from conformance.against.tapes.cache import Cache
-from conformance.against.tapes.replay import Replay
-from conformance.against.tapes.shared import Shared
-from conformance.against.tapes.states import States
-from conformance.against.tapes.tape import Tape
-from conformance.against.versions import Versions, root
-from conformance.campaign import IMPLEMENTATIONS
-from impl.raft import Entries
+from ionian.conformance.against.behaviour import Behaviour
+from ionian.conformance.against.bench import Bench, RunName, Way
+from ionian.conformance.against.crew import Crew
+from ionian.conformance.against.revision import Revision, read_working_tree
+from ionian.conformance.against.tapes.cache import Cache
+from ionian.conformance.against.tapes.replay import Replay
+from ionian.conformance.against.tapes.shared import Shared
+from ionian.conformance.against.tapes.states import States
+from ionian.conformance.against.tapes.tape import Tape
+from ionian.conformance.against.versions import Versions, root
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.impl.raft import Entries
 from tests.conformance.planting import Replacement, setting
 
 
@@ -115,7 +115,10 @@ def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
 
 @pytest.mark.parametrize(
     ("name", "value"),
-    [("impl.raft.log.MAX_BATCH_ENTRIES", 7), ("conformance.against.versions.IMPORTED_AT", 0)],
+    [
+        ("ionian.impl.raft.log.MAX_BATCH_ENTRIES", 7),
+        ("ionian.conformance.against.versions.IMPORTED_AT", 0),
+    ],
 )
 def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, value, monkeypatch):
     versions, run = versions_of("raft"), RunName(2, 3, 0)
@@ -175,7 +178,7 @@ def test_a_damaged_or_stale_file_is_left_out(tmp_path):
 
 
 def test_the_cache_is_bounded_and_keeps_what_was_used_last(tmp_path, monkeypatch):
-    monkeypatch.setattr("conformance.against.tapes.cache.MOST_BYTES", 150_000)
+    monkeypatch.setattr("ionian.conformance.against.tapes.cache.MOST_BYTES", 150_000)
     kept = Cache("judge")
     for name in "abc":
         kept.keep(name, bytes(100_000))

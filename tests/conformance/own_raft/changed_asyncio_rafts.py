@@ -6,7 +6,7 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from conformance.own_raft.loading import load
+from ionian.conformance.own_raft.loading import load
 
 Node = load(f"{Path(__file__).parents[3]}/examples/asyncio_raft_node.py:Node")
 Server = load("asyncio_raft:Server")

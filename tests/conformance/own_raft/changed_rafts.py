@@ -5,11 +5,11 @@ from __future__ import annotations
 import random
 from pathlib import Path
 
-from conformance.own_raft.situations import (
+from examples.small_raft import Node
+from ionian.conformance.own_raft.situations import (
     acknowledgement_of_replaced_entries,
     many_refusals_at_once,
 )
-from examples.small_raft import Node
 
 EXAMPLE = Path(__file__).parents[3] / "examples" / "small_raft.py"
 

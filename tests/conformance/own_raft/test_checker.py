@@ -6,14 +6,14 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.judging.progress import Stuck, World
-from conformance.judging.violation import RefinementViolation
-from conformance.making.runs import UNDECIDED
-from conformance.making.situations import pass_time
-from conformance.own_raft import OwnRaftCluster
-from conformance.own_raft.runs import runs_of
 from ionian.cli.main import run
-from model_check.behaviour.run import Run
+from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft import OwnRaftCluster
+from ionian.conformance.own_raft.runs import runs_of
+from ionian.conformance.scenarios.runs import UNDECIDED
+from ionian.conformance.scenarios.situations import pass_time
+from ionian.model_check.shared.given_steps.run import Run
 from tests.conformance.own_raft.changed_rafts import (
     CORRECT,
     EXAMPLE,
@@ -97,7 +97,7 @@ def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
 
 
 def test_too_many_messages_leave_progress_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conformance.own_raft.cluster._MOST_EVENTS", 1)
+    monkeypatch.setattr("ionian.conformance.own_raft.cluster._MOST_EVENTS", 1)
     outcome = runs_of(f"{EXAMPLE}:Node").chaos(0, 3, count=10)
     assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 1)
 

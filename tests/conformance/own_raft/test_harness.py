@@ -6,17 +6,17 @@ import time
 
 import pytest
 
-from conformance.judging.progress import Stuck, World
-from conformance.judging.violation import RefinementViolation
-from conformance.making.runs import UNDECIDED
-from conformance.making.situations import pass_time
-from conformance.own_raft import OwnRaftCluster
-from conformance.own_raft.applied import APPLIED
-from conformance.own_raft.loading import load, reference_to
-from conformance.own_raft.runs import runs_of
-from conformance.own_raft.situations import votes_just_after_their_election
 from ionian import AsyncNode, IonianError, assert_conforms
 from ionian.cli.main import run
+from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft import OwnRaftCluster
+from ionian.conformance.own_raft.applied import APPLIED
+from ionian.conformance.own_raft.loading import load, reference_to
+from ionian.conformance.own_raft.runs import runs_of
+from ionian.conformance.own_raft.situations import votes_just_after_their_election
+from ionian.conformance.scenarios.runs import UNDECIDED
+from ionian.conformance.scenarios.situations import pass_time
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
 from tests.conformance.own_raft.changed_rafts import EXAMPLE
@@ -135,7 +135,7 @@ def test_a_loop_without_await_is_ended_and_named(monkeypatch):
         while True:
             time.sleep(1)
 
-    monkeypatch.setattr("conformance.own_raft.watchdog.SECONDS", 0.3)
+    monkeypatch.setattr("ionian.conformance.own_raft.watchdog.SECONDS", 0.3)
     with pytest.raises(IonianError, match=r"test_harness.py:\d+: a node has run for"):
         first_error(changed(start=start))
 

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from conformance.judging.describe import describe_message
-from conformance.own_raft import OwnRaftCluster
-from conformance.own_raft.node import Disk
 from ionian.cli.main import run
+from ionian.conformance.judges.describe import describe_message
+from ionian.conformance.own_raft import OwnRaftCluster
+from ionian.conformance.own_raft.node import Disk
 
 PLAIN = """
 class Node:

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from conformance.judging.violation import RefinementViolation
-from conformance.own_raft.runs import runs_of
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.own_raft.runs import runs_of
 
 pytest.importorskip("pysyncobj", reason="needs pip install pysyncobj")
 ADAPTER = Path(__file__).parents[3] / "examples" / "pysyncobj_node.py"

@@ -2,8 +2,8 @@
 
 from random import Random
 
-from impl.host import RaftHost, events
-from impl.raft import Config, Role
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Config, Role
 
 
 class Hosts:

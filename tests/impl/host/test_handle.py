@@ -4,8 +4,8 @@ from random import Random
 
 import pytest
 
-from impl.host import HostDown, MemoryDisk, RaftHost
-from impl.host.events import (
+from ionian.impl.host import HostDown, MemoryDisk, RaftHost
+from ionian.impl.host.events import (
     BeginWrite,
     Compact,
     Crash,
@@ -15,7 +15,7 @@ from impl.host.events import (
     Resume,
     Tick,
 )
-from impl.raft import Config, MemoryStorage, NotLeader
+from ionian.impl.raft import Config, MemoryStorage, NotLeader
 from tests.impl.host.hosts import Hosts
 
 

@@ -7,13 +7,13 @@ from functools import partial
 
 import pytest
 
-from impl import multi_paxos, paxos
-from impl.host.host import HostDown
-from impl.host.multi_paxos_host import MultiPaxosHost
-from impl.host.paxos_host import PaxosHost
-from impl.multi_paxos import Ballot, NotLeader, Role, Run
-from impl.paxos import AcceptorState, Proposal, ProposerState
-from impl.simulation.machines import REGISTER, Reply, Request, Sessions
+from ionian.impl import multi_paxos, paxos
+from ionian.impl.host.host import HostDown
+from ionian.impl.host.multi_paxos_host import MultiPaxosHost
+from ionian.impl.host.paxos_host import PaxosHost
+from ionian.impl.multi_paxos import Ballot, NotLeader, Role, Run
+from ionian.impl.paxos import AcceptorState, Proposal, ProposerState
+from ionian.impl.simulation.machines import REGISTER, Reply, Request, Sessions
 
 IDS = (1, 2, 3)
 

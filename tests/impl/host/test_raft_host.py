@@ -6,9 +6,9 @@ import random
 
 import pytest
 
-from impl.host.host import HostDown
-from impl.host.raft_host import RaftHost
-from impl.raft import Config, Entries, HardState, NotLeader, Role, Snapshot
+from ionian.impl.host.host import HostDown
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Config, Entries, HardState, NotLeader, Role, Snapshot
 
 
 def hosts(size=3, **settings):

@@ -8,13 +8,13 @@ from itertools import permutations
 import pytest
 
 from examples.file_storage import FileStorage
-from impl import multi_paxos, paxos
-from impl.host import MultiPaxosHost, PaxosHost, RaftHost
-from impl.paxos import Ballot
-from impl.raft import Config, Entries
-from impl.raft.messages import AppendEntries
-from impl.runtime.disk.files import Folder
-from impl.runtime.disk.log import NAME, Log
+from ionian.impl import multi_paxos, paxos
+from ionian.impl.host import MultiPaxosHost, PaxosHost, RaftHost
+from ionian.impl.paxos import Ballot
+from ionian.impl.raft import Config, Entries
+from ionian.impl.raft.messages import AppendEntries
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.disk.log import NAME, Log
 from tests.impl.runtime.test_disk import LogStorage
 
 IDS = (1, 2, 3)

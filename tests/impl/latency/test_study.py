@@ -10,16 +10,16 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from impl.host.raft_host import RaftHost
-from impl.latency.errors import LatencyError
-from impl.latency.measure import measure
-from impl.latency.methods import METHODS, Method
-from impl.latency.minimum import Deployment, commit, decree, quorum_read, read_index
-from impl.latency.outage import election_timeout, outage
-from impl.latency.study import Settings, percentile, run_study
-from impl.latency.topology import Topology, find_topology, shipped
-from impl.raft import election
-from impl.raft.state import State
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.measure import measure
+from ionian.impl.latency.methods import METHODS, Method
+from ionian.impl.latency.minimum import Deployment, commit, decree, quorum_read, read_index
+from ionian.impl.latency.outage import election_timeout, outage
+from ionian.impl.latency.study import Settings, percentile, run_study
+from ionian.impl.latency.topology import Topology, find_topology, shipped
+from ionian.impl.raft import election
+from ionian.impl.raft.state import State
 
 MS = 1000
 BY_NAME = {method.name: method for method in METHODS}

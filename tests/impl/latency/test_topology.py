@@ -12,8 +12,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from impl.latency.errors import LatencyError
-from impl.latency.topology import find_topology, parse, shipped
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.topology import find_topology, parse, shipped
 
 GOOD = {
     "regions": '["a", "b"]',

@@ -10,7 +10,7 @@ from __future__ import annotations
 import contextlib
 import random
 
-from impl.multi_paxos import (
+from ionian.impl.multi_paxos import (
     NOOP,
     Ballot,
     Config,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from impl.multi_paxos import (
+from ionian.impl.multi_paxos import (
     Ballot,
     Config,
     MemoryStorage,

@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from impl.host import MultiPaxosHost
-from impl.multi_paxos import (
+from ionian.impl.host import MultiPaxosHost
+from ionian.impl.multi_paxos import (
     Accepted,
     Behind,
     Config,

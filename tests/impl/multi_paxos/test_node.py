@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from impl.multi_paxos import (
+from ionian.impl.multi_paxos import (
     NOOP,
     Accept,
     Accepted,
@@ -39,7 +39,7 @@ from impl.multi_paxos import (
     WhatWasVoted,
     weighted,
 )
-from impl.multi_paxos import messages as inside
+from ionian.impl.multi_paxos import messages as inside
 from tests.impl.multi_paxos.log_network import pieces, settle, well
 from tests.impl.multi_paxos.nodes import (
     FIRST,
@@ -505,7 +505,7 @@ def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
 def test_the_quick_check_of_common_messages_accepts_nothing_that_the_rules_refuse(
     message: Any,
 ) -> None:
-    from impl.paxos import checks
+    from ionian.impl.paxos import checks
 
     if inside._is_plain(message):
         checks.check(message, inside._RULES)

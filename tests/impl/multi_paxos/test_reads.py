@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from impl.multi_paxos import (
+from ionian.impl.multi_paxos import (
     NOOP,
     Accept,
     Behind,

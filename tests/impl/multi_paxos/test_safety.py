@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from log_network import Network, Unsafe
 
-from impl.multi_paxos import (
+from ionian.impl.multi_paxos import (
     Accept,
     ConfigError,
     MessageError,
@@ -27,12 +27,12 @@ from impl.multi_paxos import (
     VotedUpTo,
     WhatWasVoted,
 )
-from impl.multi_paxos import config as multi_config
-from impl.multi_paxos import node as core
-from impl.multi_paxos.leadership import Candidacy, Leadership
-from impl.multi_paxos.log import Log
-from impl.multi_paxos.reads import QuorumReads
-from impl.paxos.ballot import Ballot
+from ionian.impl.multi_paxos import config as multi_config
+from ionian.impl.multi_paxos import node as core
+from ionian.impl.multi_paxos.leadership import Candidacy, Leadership
+from ionian.impl.multi_paxos.log import Log
+from ionian.impl.multi_paxos.reads import QuorumReads
+from ionian.impl.paxos.ballot import Ballot
 
 EVENTS = 1500
 

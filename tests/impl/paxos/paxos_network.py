@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass, field
 
-from impl.paxos import (
+from ionian.impl.paxos import (
     Accepted,
     Acceptor,
     AcceptorState,

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from paxos_network import prepare, promise
 
-from impl.paxos import (
+from ionian.impl.paxos import (
     Accept,
     Accepted,
     Acceptor,

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from paxos_network import Network, Unsafe
 
-from impl.paxos import (
+from ionian.impl.paxos import (
     Acceptor,
     AcceptorState,
     Config,
@@ -29,7 +29,7 @@ from impl.paxos import (
     explicit,
     weighted,
 )
-from impl.paxos.messages import Accept, Accepted, Message, Prepare
+from ionian.impl.paxos.messages import Accept, Accepted, Message, Prepare
 
 EVENTS = 400
 
@@ -131,7 +131,7 @@ def adopt_no_vote(patch: Patch) -> None:
 def half_a_quorum(patch: Patch) -> None:
     """One acceptor fewer than a majority suffices."""
     patch.setattr(
-        import_module("impl.paxos.config"),
+        import_module("ionian.impl.paxos.config"),
         "majority",
         lambda acceptors: lambda present: 2 * len(present) > len(acceptors) - 2,
     )

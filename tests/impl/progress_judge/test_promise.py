@@ -5,8 +5,15 @@ from random import Random
 
 import pytest
 
-from impl.progress.promise import Outage, Promise, decides, draw_outage, is_promised, within_promise
-from impl.raft import Members
+from ionian.impl.progress_judge.promise import (
+    Outage,
+    Promise,
+    decides,
+    draw_outage,
+    is_promised,
+    within_promise,
+)
+from ionian.impl.raft import Members
 
 NODES = (1, 2, 3)
 MAJORITY = partial(decides, Members(NODES))

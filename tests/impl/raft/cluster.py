@@ -7,8 +7,8 @@ from __future__ import annotations
 import random
 from collections.abc import Callable
 
-from impl.raft import Config, MemoryStorage, Raft, ReadState, Ready, Role, Tracer
-from impl.raft.messages import Message
+from ionian.impl.raft import Config, MemoryStorage, Raft, ReadState, Ready, Role, Tracer
+from ionian.impl.raft.messages import Message
 
 
 class Cluster:
@@ -150,7 +150,7 @@ def node_with_log(
     terms: list[int], n: int = 1, size: int = 3, current_term: int | None = None, **settings: object
 ) -> tuple[Raft, MemoryStorage]:
     """A node restarted with a log of these terms."""
-    from impl.raft import Entries, HardState
+    from ionian.impl.raft import Entries, HardState
 
     storage = MemoryStorage()
     if terms:

@@ -2,8 +2,8 @@
 
 import pytest
 
-from impl.host.events import ChangeMembers, Read, Tick
-from impl.raft import Members, Role, UsageError, removal
+from ionian.impl.host.events import ChangeMembers, Read, Tick
+from ionian.impl.raft import Members, Role, UsageError, removal
 from tests.impl.host.hosts import Hosts
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import Config, ConfigError
+from ionian.impl.raft import Config, ConfigError
 
 
 @pytest.mark.parametrize(

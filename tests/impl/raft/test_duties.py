@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-import impl.raft
-from impl.host.events import Read, Tick
-from impl.raft import (
+import ionian.impl.raft
+from ionian.impl.host.events import Read, Tick
+from ionian.impl.raft import (
     ConfigError,
     Entries,
     HardState,
@@ -22,7 +22,13 @@ from impl.raft import (
     StorageError,
     UsageError,
 )
-from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote, VoteReply
+from ionian.impl.raft.messages import (
+    AppendEntries,
+    AppendReply,
+    InstallSnapshot,
+    RequestVote,
+    VoteReply,
+)
 from tests.impl.host.hosts import Hosts
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
@@ -33,7 +39,7 @@ def append(term, prev, prev_term, terms, commit=0, sender=2, receiver=1):
 
 
 def test_every_duty_has_a_test_here():
-    duties = set(re.findall(r"^(\d+)\. ", impl.raft.__doc__, re.MULTILINE))
+    duties = set(re.findall(r"^(\d+)\. ", ionian.impl.raft.__doc__, re.MULTILINE))
     tested = set(
         re.findall(
             r"^def test_duty_(\d+)_", Path(__file__).read_text(encoding="utf-8"), re.MULTILINE

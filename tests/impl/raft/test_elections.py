@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import Entries, HardState, Role
-from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
+from ionian.impl.raft import Entries, HardState, Role
+from ionian.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 

@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from impl.raft import Entries, MessageError, Role, Snapshot, TermsExhausted
-from impl.raft.messages import (
+from ionian.impl.raft import Entries, MessageError, Role, Snapshot, TermsExhausted
+from ionian.impl.raft.messages import (
     LIMIT,
     AppendEntries,
     AppendReply,

@@ -2,9 +2,9 @@
 
 import pytest
 
-from impl.host.events import Deliver, Propose, Read, Transfer
-from impl.raft import Config, ConfigError, Role
-from impl.raft.messages import ReadReply
+from ionian.impl.host.events import Deliver, Propose, Read, Transfer
+from ionian.impl.raft import Config, ConfigError, Role
+from ionian.impl.raft.messages import ReadReply
 from tests.impl.host.hosts import Hosts
 
 

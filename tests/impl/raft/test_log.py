@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from impl.raft import Entries, MemoryStorage, Snapshot
-from impl.raft.log import MAX_BATCH_ENTRIES, Log, entries_from
+from ionian.impl.raft import Entries, MemoryStorage, Snapshot
+from ionian.impl.raft.log import MAX_BATCH_ENTRIES, Log, entries_from
 
 
 def log_of(stable, unstable=()):

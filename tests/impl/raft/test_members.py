@@ -4,8 +4,8 @@ from itertools import product
 
 import pytest
 
-from impl.host.events import ChangeMembers, Deliver, Propose, Read, Transfer
-from impl.raft import (
+from ionian.impl.host.events import ChangeMembers, Deliver, Propose, Read, Transfer
+from ionian.impl.raft import (
     ChangeInProgress,
     Members,
     MessageError,
@@ -15,7 +15,7 @@ from impl.raft import (
     UsageError,
     members_in,
 )
-from impl.raft.messages import Proposal
+from ionian.impl.raft.messages import Proposal
 from tests.impl.host.hosts import Hosts
 
 
@@ -28,7 +28,7 @@ def joint(voters):
 
 
 def test_a_joint_quorum_is_two_majorities():
-    from impl.raft.quorum import Voters
+    from ionian.impl.raft.quorum import Voters
 
     voters = Voters((3, 4), (1, 2, 3))
     for flags in product((0, 1), repeat=5):
@@ -204,7 +204,7 @@ def test_a_read_outlives_the_voters_of_its_beginning():
 
 
 def test_no_command_and_no_state_is_taken_for_a_configuration():
-    from impl.raft.members import MARK
+    from ionian.impl.raft.members import MARK
 
     c, lookalike = Hosts(), Members((7,)).encode()
     with pytest.raises(UsageError, match="change_members"):

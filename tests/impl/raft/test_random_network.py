@@ -9,8 +9,8 @@ from collections import Counter
 
 import pytest
 
-from impl.raft import ProposalRefused, Role
-from impl.raft.messages import InstallSnapshot
+from ionian.impl.raft import ProposalRefused, Role
+from ionian.impl.raft.messages import InstallSnapshot
 from tests.impl.raft.cluster import Cluster
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import NotLeader, ReadState, Role, UsageError
-from impl.raft.messages import AppendReply
+from ionian.impl.raft import NotLeader, ReadState, Role, UsageError
+from ionian.impl.raft.messages import AppendReply
 from tests.impl.raft.cluster import Cluster
 
 

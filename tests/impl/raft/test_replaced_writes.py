@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from impl.host import RaftHost
-from impl.raft import Config, Entries, Role, Snapshot
-from impl.raft.messages import AppendEntries, InstallSnapshot
+from ionian.impl.host import RaftHost
+from ionian.impl.raft import Config, Entries, Role, Snapshot
+from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 
 
 class Hosts:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import (
+from ionian.impl.raft import (
     Entries,
     LeadershipMoves,
     LostLog,
@@ -15,7 +15,7 @@ from impl.raft import (
     Role,
     UsageError,
 )
-from impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
+from ionian.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import Entries, MemoryStorage, Role, Snapshot, StorageError
-from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
+from ionian.impl.raft import Entries, MemoryStorage, Role, Snapshot, StorageError
+from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 

@@ -4,8 +4,8 @@ from itertools import count
 
 import pytest
 
-from impl.host import CommandLog, events
-from impl.raft import Members, MemoryStorage, Role, StorageError
+from ionian.impl.host import CommandLog, events
+from ionian.impl.raft import Members, MemoryStorage, Role, StorageError
 from tests.impl.host.hosts import Hosts
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 
-from impl.raft import Entries, TraceLines
-from impl.raft.messages import (
+from ionian.impl.raft import Entries, TraceLines
+from ionian.impl.raft.messages import (
     AppendEntries,
     AppendReply,
     InstallSnapshot,
@@ -14,8 +14,8 @@ from impl.raft.messages import (
     TimeoutNow,
     VoteReply,
 )
-from impl.raft.storage import Snapshot
-from impl.raft.trace_lines import message_fields
+from ionian.impl.raft.storage import Snapshot
+from ionian.impl.raft.trace_lines import message_fields
 from tests.impl.raft.cluster import Cluster
 
 

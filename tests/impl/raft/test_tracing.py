@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from impl.raft import Entries, Event, Role
-from impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote
-from impl.raft.storage import Snapshot
+from ionian.impl.raft import Entries, Event, Role
+from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote
+from ionian.impl.raft.storage import Snapshot
 from tests.impl.raft.cluster import Cluster, finish, node_with_log
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from impl.raft import NotLeader, Role, UsageError
-from impl.raft.messages import TimeoutNow
+from ionian.impl.raft import NotLeader, Role, UsageError
+from ionian.impl.raft.messages import TimeoutNow
 from tests.impl.raft.cluster import Cluster
 
 

@@ -8,8 +8,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from impl.runtime.testing.ports import reserve_address
 from ionian import Replica
+from ionian.impl.runtime.testing.ports import reserve_address
 
 PATIENCE = 120
 """Seconds. Only a failing test waits so long."""

@@ -5,9 +5,9 @@ import enum
 
 import pytest
 
-from impl.runtime.machine.fingerprints import fingerprint
-from impl.runtime.machine.reading import Reading
 from ionian import Diverged
+from ionian.impl.runtime.machine.fingerprints import fingerprint
+from ionian.impl.runtime.machine.reading import Reading
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.test_changing_classes import CHANGES, Old, journal_of, restart
 from tests.impl.runtime.worlds import in_virtual_time

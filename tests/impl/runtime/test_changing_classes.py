@@ -12,12 +12,12 @@ from uuid import UUID, uuid4
 import msgspec
 import pytest
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine import outcomes, parts, shapes
-from impl.runtime.machine.declared import Declared
-from impl.runtime.machine.named_outcomes import NamedForms
-from impl.runtime.machine.values import Codec
 from ionian import NotApplied
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine import outcomes, parts, shapes
+from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.named_outcomes import NamedForms
+from ionian.impl.runtime.machine.values import Codec
 from ionian.objects import Objects, Queue
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.worlds import in_virtual_time

@@ -4,8 +4,8 @@ import asyncio
 
 import pytest
 
-from impl.runtime.objects.store import LOCK
 from ionian import NotApplied
+from ionian.impl.runtime.objects.store import LOCK
 from ionian.objects import Lock, Objects, Queue
 from tests.impl.runtime.test_objects import both, homes
 from tests.impl.runtime.worlds import in_virtual_time

@@ -7,13 +7,6 @@ from contextlib import closing
 import pytest
 import trustme
 
-from impl.raft.messages import TimeoutNow
-from impl.runtime.machine import clients, values
-from impl.runtime.machine.entries import Batch
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.network import frames
-from impl.runtime.network.endpoints import Endpoints
-from impl.runtime.replica import serving
 from ionian import (
     BlockingClient,
     Client,
@@ -25,6 +18,13 @@ from ionian import (
     Stopped,
     discover,
 )
+from ionian.impl.raft.messages import TimeoutNow
+from ionian.impl.runtime.machine import clients, values
+from ionian.impl.runtime.machine.entries import Batch
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.endpoints import Endpoints
+from ionian.impl.runtime.replica import serving
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, with_cluster
 from tests.impl.runtime.test_declared import JOB, Job
 from tests.impl.runtime.test_network import certified

@@ -7,10 +7,6 @@ from random import Random
 
 import pytest
 
-from impl.raft.messages import AppendEntries, Proposal, ReadRequest
-from impl.runtime.machine import values
-from impl.runtime.machine.entries import Batch
-from impl.runtime.machine.sessions import Sessions
 from ionian import (
     BlockingReplica,
     CommandFailed,
@@ -21,6 +17,10 @@ from ionian import (
     ResultLost,
     Stopped,
 )
+from ionian.impl.raft.messages import AppendEntries, Proposal, ReadRequest
+from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine.entries import Batch
+from ionian.impl.runtime.machine.sessions import Sessions
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, until, with_cluster
 
 

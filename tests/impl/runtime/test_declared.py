@@ -10,10 +10,10 @@ from zoneinfo import ZoneInfo, available_timezones
 
 import pytest
 
-from impl.runtime.errors import Unreadable
-from impl.runtime.machine import parts
-from impl.runtime.machine.values import Codec
 from ionian import Outdated, Replica, assert_replicates, salvage
+from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.machine import parts
+from ionian.impl.runtime.machine.values import Codec
 from tests.impl.runtime.clusters import Journal, items, with_cluster
 
 

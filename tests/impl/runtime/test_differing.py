@@ -6,10 +6,6 @@ from functools import partial
 
 import pytest
 
-from impl.host.events import Tick
-from impl.runtime.network.frames import Report
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.inspecting import inspect_folder
 from ionian import (
     CommandFailed,
     Diverged,
@@ -19,6 +15,10 @@ from ionian import (
     Stopped,
     salvage,
 )
+from ionian.impl.host.events import Tick
+from ionian.impl.runtime.network.frames import Report
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.inspecting import inspect_folder
 from tests.impl.runtime.clusters import Journal, items, until, with_cluster
 
 

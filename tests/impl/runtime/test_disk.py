@@ -6,15 +6,15 @@ from itertools import product
 
 import pytest
 
-from conformance.raft.storage import StorageContract
-from impl.raft import Entries
-from impl.runtime.disk import records, snapshots
-from impl.runtime.disk.files import Folder
-from impl.runtime.disk.log import NAME, Log
-from impl.runtime.replica.opening import _check_owner
-from impl.runtime.replica.settings import Settings
-from impl.runtime.roster import Roster
 from ionian import DamagedFile
+from ionian.conformance.raft.storage import StorageContract
+from ionian.impl.raft import Entries
+from ionian.impl.runtime.disk import records, snapshots
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.disk.log import NAME, Log
+from ionian.impl.runtime.replica.opening import _check_owner
+from ionian.impl.runtime.replica.settings import Settings
+from ionian.impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import files_in, until, with_cluster
 from tests.impl.runtime.power import fill
 

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from impl.raft import Entries, messages
-from impl.runtime.machine.digests import Mark
-from impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch, encode_batch
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.network import frames
-from impl.runtime.roster import Roster
+from ionian.impl.raft import Entries, messages
+from ionian.impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch, encode_batch
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import Journal, with_cluster
 from tests.impl.runtime.power import fill
 

@@ -16,9 +16,6 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import trustme
 
-from impl.runtime.network.connection import Connection
-from impl.runtime.network.frames import Ping
-from impl.runtime.system import files
 from ionian import (
     CommandFailed,
     Copy,
@@ -30,6 +27,9 @@ from ionian import (
     Replica,
     salvage,
 )
+from ionian.impl.runtime.network.connection import Connection
+from ionian.impl.runtime.network.frames import Ping
+from ionian.impl.runtime.system import files
 from tests.impl.runtime.clusters import PATIENCE, Journal, files_in, items, until, with_cluster
 from tests.impl.runtime.test_network import certified
 from tests.impl.runtime.worlds import in_virtual_time

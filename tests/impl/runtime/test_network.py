@@ -10,10 +10,10 @@ import pytest
 import trustme
 from msgspec import msgpack
 
-from impl.runtime.network import connection, frames, listener
-from impl.runtime.network.connection import Connection
-from impl.runtime.network.endpoints import Endpoints
 from ionian import TLS
+from ionian.impl.runtime.network import connection, frames, listener
+from ionian.impl.runtime.network.connection import Connection
+from ionian.impl.runtime.network.endpoints import Endpoints
 from tests.impl.runtime.clusters import PATIENCE, items, until, with_cluster
 
 PREAMBLE = b"IONIAN\1\0"

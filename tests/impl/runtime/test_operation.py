@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from impl.host.events import Tick
-from impl.runtime.roster import Roster
 from ionian import DamagedFile, DiskError, NotApplied, OutcomeUnknown, ReplicaError, WrongFolder
+from ionian.impl.host.events import Tick
+from ionian.impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import files_in, items, until, with_cluster
 
 

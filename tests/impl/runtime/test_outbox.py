@@ -5,10 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from impl.raft import Entries
-from impl.raft.messages import AppendEntries, ReadReply
-from impl.runtime.network import frames
-from impl.runtime.replica.outbox import Outbox
+from ionian.impl.raft import Entries
+from ionian.impl.raft.messages import AppendEntries, ReadReply
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.replica.outbox import Outbox
 
 
 def append(commit, commands=(), read_round=0, term=1):

@@ -16,9 +16,9 @@ from uuid import UUID
 import msgspec
 import pytest
 
-from impl.runtime.machine import outcomes
-from impl.runtime.machine.declared import Declared
-from impl.runtime.machine.named_outcomes import NamedForms
+from ionian.impl.runtime.machine import outcomes
+from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from tests.impl.runtime.clusters import Journal, with_cluster
 
 WORDS = ["one", "two", "three", "four", "five", "six", "seven", "eight"]

@@ -8,13 +8,13 @@ import textwrap
 
 import pytest
 
-from impl.runtime.disk.files import File
-from impl.runtime.disk.log import Log
-from impl.runtime.replica.compaction import SnapshotMachine
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.transfers import Transfers
-from impl.runtime.system.files import Files
 from ionian import DamagedFile
+from ionian.impl.runtime.disk.files import File
+from ionian.impl.runtime.disk.log import Log
+from ionian.impl.runtime.replica.compaction import SnapshotMachine
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.transfers import Transfers
+from ionian.impl.runtime.system.files import Files
 from tests.impl.runtime.clusters import run
 from tests.impl.runtime.test_network import transfer_with
 from tests.impl.runtime.test_power_loss import (

@@ -4,8 +4,8 @@ import asyncio
 
 import pytest
 
-from impl.runtime.network import connection
 from ionian import NotApplied, OutcomeUnknown
+from ionian.impl.runtime.network import connection
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.worlds import in_virtual_time
 

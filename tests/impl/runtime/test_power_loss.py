@@ -6,15 +6,15 @@ from random import Random
 
 import pytest
 
-from impl.raft import members_in
-from impl.raft.messages import AppendReply, RequestVote, VoteReply
-from impl.runtime.disk import snapshots
-from impl.runtime.machine.entries import decode_batch
-from impl.runtime.machine.sessions import Sessions
-from impl.runtime.network import frames
-from impl.runtime.replica.opening import read_folder
-from impl.runtime.system import files
 from ionian import DiskError, OutcomeUnknown, Stopped
+from ionian.impl.raft import members_in
+from ionian.impl.raft.messages import AppendReply, RequestVote, VoteReply
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.machine.entries import decode_batch
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.replica.opening import read_folder
+from ionian.impl.runtime.system import files
 from tests.impl.runtime.clusters import Journal, items, until, with_cluster
 from tests.impl.runtime.power import Power, fill
 

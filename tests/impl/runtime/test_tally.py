@@ -4,11 +4,11 @@ from random import Random
 
 import pytest
 
-from impl.raft.quorum import Voters
-from impl.runtime.machine.digests import Digests
-from impl.runtime.network.frames import Report
-from impl.runtime.replica import tally
-from impl.runtime.replica.tally import Tally
+from ionian.impl.raft.quorum import Voters
+from ionian.impl.runtime.machine.digests import Digests
+from ionian.impl.runtime.network.frames import Report
+from ionian.impl.runtime.replica import tally
+from ionian.impl.runtime.replica.tally import Tally
 
 THREE = Voters((1, 2, 3))
 

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from impl.runtime.machine import parts, values
+from ionian.impl.runtime.machine import parts, values
 
 SCALARS = (
     st.none()

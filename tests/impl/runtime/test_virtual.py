@@ -8,20 +8,20 @@ import sys
 
 import pytest
 
-from impl.runtime.network.peers import Peers
-from impl.runtime.replica import changes
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.replica.driver import Driver
-from impl.runtime.replica.hearing import Hearing
-from impl.runtime.replica.requests import Requests
-from impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
-from impl.runtime.testing.virtual.run import KINDS, Plan, run
 from ionian.cli.main import run as command
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica import changes
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.hearing import Hearing
+from ionian.impl.runtime.replica.requests import Requests
+from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
+from ionian.impl.runtime.testing.virtual.run import KINDS, Plan, run
 from tests.impl.runtime.test_planted import plant
 from tests.tiers import long_except
 
 PRINT_RUN = """
-from impl.runtime.testing.virtual.run import Plan, run
+from ionian.impl.runtime.testing.virtual.run import Plan, run
 outcome = run(Plan(3))
 print(outcome.history, outcome.story)
 """
@@ -147,14 +147,14 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
 def test_the_judge_of_progress_finds_a_member_that_never_learns_of_its_removal(monkeypatch):
     plans = [Plan(seed, faults=("lasting",), clients=1) for seed in range(30)]
     with monkeypatch.context() as patch:
-        patch.setattr("impl.raft.removal.ask", lambda node: None)
+        patch.setattr("ionian.impl.raft.removal.ask", lambda node: None)
         plan = next(plan for plan in plans if "not learned of the removal" in run(plan).error)
     assert run(plan).error == ""
 
 
 @pytest.mark.slow
 def test_the_judge_of_progress_demands_that_the_operator_succeeds(monkeypatch):
-    monkeypatch.setattr("impl.raft.Raft.transfer_leadership", lambda node, target: None)
+    monkeypatch.setattr("ionian.impl.raft.Raft.transfer_leadership", lambda node, target: None)
     plans = (Plan(seed, faults=("hand-over", "hung-disk"), clients=1) for seed in range(30))
     assert any("the operator's call has not ended" in run(plan).error for plan in plans)
 

@@ -4,19 +4,19 @@ import re
 
 import pytest
 
-from impl.runtime.client.client import Client
-from impl.runtime.client.link import Link
-from impl.runtime.machine.named_outcomes import NamedForms
-from impl.runtime.machine.reading import Reading
-from impl.runtime.machine.values import Codec
-from impl.runtime.objects.claiming import Claim
-from impl.runtime.objects.guard import Guard
-from impl.runtime.objects.lines import Line
-from impl.runtime.objects.store import Objects
-from impl.runtime.replica.commands import Commands
-from impl.runtime.replica.comparison import Comparison
-from impl.runtime.testing.real_run import Outcome
-from impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
+from ionian.impl.runtime.client.client import Client
+from ionian.impl.runtime.client.link import Link
+from ionian.impl.runtime.machine.named_outcomes import NamedForms
+from ionian.impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.objects.claiming import Claim
+from ionian.impl.runtime.objects.guard import Guard
+from ionian.impl.runtime.objects.lines import Line
+from ionian.impl.runtime.objects.store import Objects
+from ionian.impl.runtime.replica.commands import Commands
+from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.testing.real_run import Outcome
+from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
 from tests.impl.runtime.test_planted import plant
 
 UNDONE = {

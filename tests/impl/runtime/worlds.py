@@ -4,9 +4,9 @@ import asyncio
 import functools
 import inspect
 
-from impl.runtime.testing.virtual.life import Computer, Life, World
-from impl.runtime.testing.virtual.nodes import CLIENT_PORT, Nodes
 from ionian import Client, Replica
+from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Nodes
 from tests.impl.runtime.clusters import Journal
 
 

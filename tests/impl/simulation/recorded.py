@@ -5,12 +5,12 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable
 
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import Fault
-from impl.simulation.latency import SECOND
-from impl.simulation.nemesis import draw_cluster, draw_faults
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import Fault
+from ionian.impl.simulation.latency import SECOND
+from ionian.impl.simulation.nemesis import draw_cluster, draw_faults
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
 
 
 class Recorded(Simulation):

@@ -8,25 +8,25 @@ from pathlib import Path
 
 import pytest
 
-from impl import multi_paxos, paxos, raft
-from impl.host import paxos_host
-from impl.host.multi_paxos_host import MultiPaxosHost
-from impl.multi_paxos import Accepted, ReadState
-from impl.multi_paxos.leadership import Candidacy
-from impl.multi_paxos.reads import QuorumReads
-from impl.raft import reads, replication
-from impl.raft.log import Log
-from impl.raft.messages import AppendReply
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import Crash
-from impl.simulation.history import to_text
-from impl.simulation.latency import SECOND, Exponential
-from impl.simulation.machines import Reply, Sessions, decode
-from impl.simulation.nemesis import draw_cluster, draw_faults
-from impl.simulation.network import Link
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
-from model_check.histories import MODELS, check_history, read_history
+from ionian.impl import multi_paxos, paxos, raft
+from ionian.impl.host import paxos_host
+from ionian.impl.host.multi_paxos_host import MultiPaxosHost
+from ionian.impl.multi_paxos import Accepted, ReadState
+from ionian.impl.multi_paxos.leadership import Candidacy
+from ionian.impl.multi_paxos.reads import QuorumReads
+from ionian.impl.raft import reads, replication
+from ionian.impl.raft.log import Log
+from ionian.impl.raft.messages import AppendReply
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import Crash
+from ionian.impl.simulation.history import to_text
+from ionian.impl.simulation.latency import SECOND, Exponential
+from ionian.impl.simulation.machines import Reply, Sessions, decode
+from ionian.impl.simulation.nemesis import draw_cluster, draw_faults
+from ionian.impl.simulation.network import Link
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.histories import MODELS, check_history, read_history
 
 
 def verdict(run: Simulation, model: str, folder: Path) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from impl.simulation.machines import KEY_VALUE, REGISTER, Reply, Request, Sessions, decode
+from ionian.impl.simulation.machines import KEY_VALUE, REGISTER, Reply, Request, Sessions, decode
 
 
 def apply(machine, client, sequence, operation, *arguments, key="k"):

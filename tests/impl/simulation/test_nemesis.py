@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from impl.host.host import CommandLog
-from impl.simulation import faults
-from impl.simulation.faults import LastingFault
-from impl.simulation.latency import SECOND
-from impl.simulation.nemesis import KINDS, draw_cluster, draw_faults, draw_outage
+from ionian.impl.host.host import CommandLog
+from ionian.impl.simulation import faults
+from ionian.impl.simulation.faults import LastingFault
+from ionian.impl.simulation.latency import SECOND
+from ionian.impl.simulation.nemesis import KINDS, draw_cluster, draw_faults, draw_outage
 
 HOSTS = (1, 2, 3, 4, 5)
 

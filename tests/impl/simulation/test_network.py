@@ -7,8 +7,8 @@ from statistics import mean
 
 import pytest
 
-from impl.simulation.latency import Constant, Exponential
-from impl.simulation.network import LOOPBACK, Link, full_mesh
+from ionian.impl.simulation.latency import Constant, Exponential
+from ionian.impl.simulation.network import LOOPBACK, Link, full_mesh
 
 
 def test_a_constant_time():

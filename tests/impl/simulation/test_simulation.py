@@ -14,11 +14,11 @@ from pathlib import Path
 
 import pytest
 
-from impl.host import events
-from impl.host.raft_host import RaftHost
-from impl.raft import MessageError, Role
-from impl.simulation.cluster import SimulatedCluster
-from impl.simulation.faults import (
+from ionian.impl.host import events
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import MessageError, Role
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.faults import (
     Compact,
     Crash,
     Drift,
@@ -28,10 +28,10 @@ from impl.simulation.faults import (
     Transfer,
     Unreliable,
 )
-from impl.simulation.latency import MILLISECOND, SECOND, Constant
-from impl.simulation.network import Link
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
+from ionian.impl.simulation.latency import MILLISECOND, SECOND, Constant
+from ionian.impl.simulation.network import Link
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
 from tests.impl.simulation.recorded import Recorded, under_faults
 
 PROTOCOLS = [("raft", "register"), ("raft", "kv"), ("multi-paxos", "kv"), ("paxos", "decree")]

@@ -17,9 +17,9 @@ from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import open_file, save_run
 from ionian.explorer.view import view
-from model_check.behaviour.specs import find_protocol
-from spec.language import IonianError
-from spec.voting import Voting
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import IonianError
 
 BREAK = ["break", "voting", "--rule", "one value per ballot", "--engine", "interpreter"]
 CHECK = ["check", "voting", "--without", "one value per ballot", "--engine", "interpreter"]

@@ -11,15 +11,15 @@ from typing import Any
 
 import pytest
 
-from impl.simulation.faults import Partition
-from impl.simulation.history import Operation, to_text
 from ionian.cli.main import run
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import open_file
 from ionian.explorer.history import history_view
-from model_check.histories.history import Fault
-from spec.language import IonianError
-from spec.raft import Raft
+from ionian.impl.simulation.faults import Partition
+from ionian.impl.simulation.history import Operation, to_text
+from ionian.model_check.histories.history import Fault
+from ionian.spec.language import IonianError
+from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import look, upload
 
 

@@ -12,9 +12,9 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Game, take_captions
-from spec.consensus import Consensus
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import follow, look, search
 from tests.ionian.explorer.solutions import SOLUTIONS
 

@@ -12,8 +12,8 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import LEVELS
 from ionian.explorer.play import Game, Task, take_captions
 from ionian.explorer.view import view
-from spec.language import IonianError
-from spec.raft import Raft
+from ionian.spec.language import IonianError
+from ionian.spec.raft import Raft
 from tests.ionian.explorer.solutions import SOLUTIONS
 
 

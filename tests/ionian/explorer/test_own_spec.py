@@ -14,8 +14,8 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import own_drawing
 from ionian.explorer.graph import graph_view
-from model_check.behaviour.specs import find_protocol
-from spec.raft import Raft
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import choose, follow, look
 
 LOCK = "tests/ionian/explorer/drawn_lock.py"

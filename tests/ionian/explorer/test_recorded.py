@@ -12,16 +12,16 @@ from typing import Any
 
 import pytest
 
-from impl.raft.state import State
 from ionian.cli.main import run
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import open_file, save_run
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.view import recorded_view
-from model_check.behaviour.lanes import Lanes
-from model_check.behaviour.run import Run
-from spec.language import IonianError
-from spec.raft import Raft
+from ionian.impl.raft.state import State
+from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.language import IonianError
+from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import choose, look, press, upload
 
 DATA = Path(__file__).parents[2] / "data"

@@ -15,10 +15,10 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.steps import steps_from
 from ionian.explorer.view import view
-from model_check.behaviour.lanes import Lanes
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from spec.language import IonianError, Scope
-from spec.raft import Raft
+from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.raft import Raft
 
 SMALL = Raft(Scope(node=3, term=1, index=1, value=1))
 
@@ -174,7 +174,7 @@ def test_a_step_takes_less_than_100_ms_in_the_default_scope() -> None:
 
 
 GATE = '''
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort):
     """A node."""

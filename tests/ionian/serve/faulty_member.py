@@ -13,9 +13,9 @@ from pathlib import Path
 
 import grpc
 
-from impl.runtime.testing.member import Answer, Call, _say
-from impl.runtime.testing.ports import reserve_address
 from ionian import ReplicaError
+from ionian.impl.runtime.testing.member import Answer, Call, _say
+from ionian.impl.runtime.testing.ports import reserve_address
 from ionian.serve.api import messages as pb
 from ionian.serve.services.member import Limits
 from ionian.serve.services.urls import Url

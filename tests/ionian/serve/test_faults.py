@@ -8,9 +8,9 @@ from itertools import groupby
 
 import pytest
 
-from impl.runtime.testing import processes
-from impl.runtime.testing.real_run import Plan
 from ionian.cli import run_real
+from ionian.impl.runtime.testing import processes
+from ionian.impl.runtime.testing.real_run import Plan
 from tests.ionian.serve import leased_locks
 
 

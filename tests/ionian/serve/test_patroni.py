@@ -16,7 +16,7 @@ import psutil
 import pytest
 
 from benchmarks.serve.clusters import IONIAN, Cluster, environment, fetch, until
-from impl.runtime.testing.ports import reserve_address
+from ionian.impl.runtime.testing.ports import reserve_address
 from tests.ionian.serve.clients import Client
 
 INITDB = max(Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)

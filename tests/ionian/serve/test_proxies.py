@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 
 from benchmarks.serve.clusters import PATIENCE, fetch, until
-from impl.runtime.testing.ports import reserve_address
+from ionian.impl.runtime.testing.ports import reserve_address
 from tests.ionian.serve.clients import Client, Watch, etcdctl, needs_etcd, refusal
 from tests.ionian.serve.raw import WATCHERS
 

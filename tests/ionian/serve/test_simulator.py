@@ -4,10 +4,10 @@ import json
 
 import pytest
 
-from impl.runtime.machine import values
-from impl.simulation import simulation
-from impl.simulation.machines import Reply, decode
 from ionian.cli.main import run
+from ionian.impl.runtime.machine import values
+from ionian.impl.simulation import simulation
+from ionian.impl.simulation.machines import Reply, decode
 from ionian.serve.api import messages as pb
 from ionian.serve.services.racing import Turn
 from ionian.serve.services.watchers import Watcher, Watchers

@@ -19,9 +19,9 @@ import trustme
 
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, fetch, until
 from ionian.cli.main import run
+from ionian.model_check.shared.process.extras import install_command
 from ionian.serve.start.flags import Flags, configure
 from ionian.serve.start.local import configure_all
-from model_check.behaviour.extras import install_command
 from tests.ionian.serve.clients import EVERYTHING, Client, Watch, etcdctl, grpc, needs_etcd, refusal
 
 

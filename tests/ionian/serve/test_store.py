@@ -7,8 +7,8 @@ from random import Random
 import pytest
 from msgspec import msgpack
 
-from impl.runtime.machine import parts
 from ionian import LongWork, assert_replicates
+from ionian.impl.runtime.machine import parts
 from ionian.serve.api import messages as pb
 from ionian.serve.store import commands, piecemeal, ranges
 from ionian.serve.store import keyspace as keyspaces

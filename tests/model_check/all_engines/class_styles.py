@@ -104,7 +104,7 @@ class Styles:
         self.cls.decorator_list.append(ast.Name("completed"))
 
     def renamed_decorator(self, method):
-        self.above += _lines(f"from spec.language import {_kind(method)} as marked")
+        self.above += _lines(f"from ionian.spec.language import {_kind(method)} as marked")
         method.decorator_list = [ast.Name("marked")]
 
     def function_twice(self, method):

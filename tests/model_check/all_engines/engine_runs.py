@@ -15,14 +15,14 @@ import numpy as np
 from random_cases import Case
 
 from ionian import SpecError, check, refine, simulate
-from model_check.behaviour import itf
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from model_check.explore.contract import Options
-from model_check.explore.reduction.messages import message_sets
-from model_check.prove import proof
-from model_check.prove.obligations import INITIATION, Obligation
-from model_check.prove.prover import Limits, Prover
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.prove import proof
+from ionian.model_check.prove.obligations import INITIATION, Obligation
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.shared.running import itf
 
 _ALARMS = ("the audit finds", "cannot compile", "but CPython does", "outside the scope", "report")
 
@@ -121,7 +121,7 @@ def induction(case: Case) -> str:
     # Whether a counterexample to induction is reachable does not matter here, and takes a whole
     # search.
     with mock.patch(
-        "model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")
+        "ionian.model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")
     ):
         result = induct(case.protocol, k=1 + (case.seed % 5 == 0))
     assert result.verdict != "holds", "HOLDS"

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field, replace
 
 import networkx
 
-from spec.language import Map, NotEnabled, Seq, quorums, subsets
-from spec.language.context import activate, active
-from spec.language.edge.running import misfit
-from spec.language.errors import LeavesScope
-from spec.language.values import ChannelSlot, Undefined, sort_key
+from ionian.spec.language import Map, NotEnabled, Seq, quorums, subsets
+from ionian.spec.language.context import activate, active
+from ionian.spec.language.edge.running import misfit
+from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language.values import ChannelSlot, Undefined, sort_key
 
 UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
 

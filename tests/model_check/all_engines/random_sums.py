@@ -22,17 +22,17 @@ from agreement import agree_folded
 from random_agreement import false_claims, is_proved
 from spec_files import load
 
-from model_check.behaviour.evaluation import ill_typed
-from model_check.explore.contract import NotCompilable, Options
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from spec.language import NotEnabled, SpecError, State
-from spec.language.edge.running import UNDEFINED
-from spec.language.errors import HistoryOverflow, LeavesScope
-from spec.language.protocol import Overgrown
+from ionian.model_check.explore.contract import NotCompilable, Options
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.shared.running.evaluation import ill_typed
+from ionian.spec.language import NotEnabled, SpecError, State
+from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.errors import HistoryOverflow, LeavesScope
+from ionian.spec.language.protocol import Overgrown
 
 SPEC = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Term(Ordered): pass
 class Index(Position): pass

@@ -23,16 +23,16 @@ from spec_families import FAMILIES
 from spec_files import load
 
 from ionian import check, prove, refine, simulate
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.explore.removals import Removals
+from ionian.model_check.explore.rule_removal import experiments_for, run_experiment
+from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.report.counterexample import print_trace
 from ionian.report.printing import console
-from model_check.behaviour.evaluation import guarded, successors
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from model_check.explore.removals import Removals
-from model_check.explore.rule_removal import experiments_for, run_experiment
-from spec.language import IonianError, Scope, ir
-from spec.language.errors import InternalError
-from spec.language.protocol import sort_option
+from ionian.spec.language import IonianError, Scope, ir
+from ionian.spec.language.errors import InternalError
+from ionian.spec.language.protocol import sort_option
 
 _FUTURE = "from __future__ import annotations\n"
 _SIZES = {"Node": 2, "Item": 1, "Term": 2, "Index": 1, "Clock": 2, "ChannelSlot": 2}
@@ -120,7 +120,7 @@ def _draft(chance, folder) -> Draft:
     """Raises IonianError if the language refuses the text, or if an expression has no value."""
     family = chance.choice([name for name in FAMILIES if "undefined" not in name])
     tree = ast.parse(FAMILIES[family](chance).replace(_FUTURE, ""))
-    tree.body[1:1] = ast.parse("from spec.language import *").body
+    tree.body[1:1] = ast.parse("from ionian.spec.language import *").body
     protocol = _loaded(tree, {}, folder)()
     is_small, first = _states(protocol), protocol.initial_states()
     with guarded(protocol, "an invariant", None):

@@ -21,11 +21,11 @@ from engine_runs import ENGINES
 from random_cases import Draft
 from spec_families import IDIOMS_FROM, SWITCHES_FROM, TURNS
 
-from model_check.bounded.bmc import bmc
-from model_check.bounded.circuit import TRUE
-from model_check.prove.prover import Discharge
-from spec.language import SpecError, ir
-from spec.language.live.marks import KINDS
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.circuit import TRUE
+from ionian.model_check.prove.prover import Discharge
+from ionian.spec.language import SpecError, ir
+from ionian.spec.language.live.marks import KINDS
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
@@ -71,14 +71,17 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
 
 
 PLANTED = {
-    "interpreter": ("model_check.explore.interpreter.Checks.state", lambda self, state: ""),
+    "interpreter": ("ionian.model_check.explore.interpreter.Checks.state", lambda self, state: ""),
     "native": (
-        "spec.language.operators.Operators._IfExp",
+        "ionian.spec.language.operators.Operators._IfExp",
         lambda self, node, type_: self.parse(node.orelse, type_),
     ),
-    "bmc": ("model_check.bounded.unrolling.Unrolling.value", lambda self, prop: (TRUE, TRUE)),
+    "bmc": (
+        "ionian.model_check.bounded.unrolling.Unrolling.value",
+        lambda self, prop: (TRUE, TRUE),
+    ),
     "prove": (
-        "model_check.prove.prover.Prover.discharge",
+        "ionian.model_check.prove.prover.Prover.discharge",
         lambda self, obligation: Discharge(obligation, "unsat"),
     ),
 }

@@ -15,13 +15,13 @@ sys.path.insert(0, str(Path(__file__).parent))
 from awkward_names import CLASSES, ONLY_VARIABLES, WORDS
 
 from ionian import Scope, SpecError, check
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.tla import export
 from ionian.report.check import print_result
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from model_check.prove.obligations import Obligation
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from model_check.tla import export
 
 SPEC = """
 import enum

@@ -19,14 +19,14 @@ from random_counting import Counting
 from random_protocols import Generator, at_scope
 from spec_files import load
 
-from model_check.behaviour.evaluation import guarded
-from model_check.bounded import steps as finite_steps
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import FALSE, TRUE, Answer, Solver
-from model_check.bounded.steps import Encoder
-from model_check.bounded.values import MASK_LIMIT
-from spec.language import Protocol, SpecError, State, Step, ir
-from spec.language.protocol import within_scope
+from ionian.model_check.bounded import steps as finite_steps
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Solver
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.bounded.values import MASK_LIMIT
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, SpecError, State, Step, ir
+from ionian.spec.language.protocol import within_scope
 
 UNDEFINED = "undefined"
 MOST_MEMBERS = 4

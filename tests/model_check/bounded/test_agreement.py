@@ -21,8 +21,8 @@ import finite_mutants as mutants
 from agreement import agree_at_random, agree_folded, agree_solved, random_state
 from shipped import SMALL
 
-from model_check.bounded.algebra import Algebra
-from spec.language import Protocol, Scope
+from ionian.model_check.bounded.algebra import Algebra
+from ionian.spec.language import Protocol, Scope
 
 FOLDED = 80
 """Random protocols in the default tests, by folding."""
@@ -122,7 +122,7 @@ def test_shipped_protocols_solved(cls: type[Protocol], scope: Scope) -> None:
 
 LEAVES_FIRST = '''"""A step that leaves the scope before it meets an expression without a value."""
 
-from spec.language import Map, Ordered, Protocol, Sort, action, require
+from ionian.spec.language import Map, Ordered, Protocol, Sort, action, require
 
 class Node(Sort):
     """A process."""
@@ -170,7 +170,7 @@ def test_what_comes_after_a_sum_beyond_the_scope_is_evaluated(
 
 TWINS = '''"""A member that is added twice."""
 
-from spec.language import Ordered, Protocol, Scope, Set, action, record, require
+from ionian.spec.language import Ordered, Protocol, Scope, Set, action, record, require
 
 class Level(Ordered):
     """A height."""

@@ -12,17 +12,17 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour import itf
-from model_check.behaviour.verdict import EngineError
-from model_check.bounded import expressions as finite_expressions
-from model_check.bounded.bmc import BmcResult, bmc
-from model_check.bounded.circuit import TRUE
-from model_check.bounded.values import Domains, Truth
-from model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
-from spec.consensus import Consensus
-from spec.language import IonianError, Protocol, Scope, SpecError
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.bounded import expressions as finite_expressions
+from ionian.model_check.bounded.bmc import BmcResult, bmc
+from ionian.model_check.bounded.circuit import TRUE
+from ionian.model_check.bounded.values import Domains, Truth
+from ionian.model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.language import IonianError, Protocol, Scope, SpecError
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from tests.model_check.broken_rules import PAXOS, RAFT
 
 SHALLOW, DEEP, DEEPEST = 9, 13, 16
@@ -188,7 +188,7 @@ UNDEFINED = '''"""A field of None."""
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, \
+from ionian.spec.language import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, \
 require
 
 
@@ -243,7 +243,7 @@ GUARDED_INIT = '''"""A guard in init."""
 
 from __future__ import annotations
 
-from spec.language import Map, Protocol, Scope, Sort, action, invariant, require
+from ionian.spec.language import Map, Protocol, Scope, Sort, action, invariant, require
 
 
 class Node(Sort):

@@ -15,12 +15,12 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from agreement import random_case
 
-from model_check.bounded import bmc as engine
-from model_check.bounded.symmetry_breaking import Precedence
-from model_check.bounded.values import Element
-from model_check.explore import interpreter
-from model_check.explore.contract import Options
-from spec.language import IonianError, Protocol, Scope, Set, Sort, action, invariant, ir
+from ionian.model_check.bounded import bmc as engine
+from ionian.model_check.bounded.symmetry_breaking import Precedence
+from ionian.model_check.bounded.values import Element
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options
+from ionian.spec.language import IonianError, Protocol, Scope, Set, Sort, action, invariant, ir
 
 DEPTH = 3
 

@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from model_check.behaviour import itf
-from model_check.behaviour.trace import Origin, Trace
-from model_check.bounded.bmc import bmc
-from model_check.prove.finite_models import SmallClusters
-from model_check.prove.obligations import Obligation
-from proofs.raft import RaftProof
-from spec.language import Scope
-from spec.raft import Raft, Role
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.prove.finite_models import SmallClusters
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import Scope
+from ionian.spec.raft import Raft, Role
 from tests.figure_8 import TWO_LEADERS_AND_THE_FIRST_AGAIN, follow
 
 PAGE = Path(__file__).parents[3] / "docs" / "figure-8.itf.json"

@@ -15,19 +15,19 @@ from types import ModuleType
 import pytest
 
 from ionian.cli.main import run
-from model_check.bounded import induction
-from model_check.bounded.arbitrary_state import Arbitrary
-from model_check.bounded.circuit import Solver
-from model_check.bounded.induction import DEFINED, induct
-from model_check.bounded.steps import Encoder
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.consensus import Consensus
-from spec.language import IonianError, Protocol, Scope, Set, SpecError, lemma
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
-from spec.voting import Voting
+from ionian.model_check.bounded import induction
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import Solver
+from ionian.model_check.bounded.induction import DEFINED, induct
+from ionian.model_check.bounded.steps import Encoder
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import IonianError, Protocol, Scope, Set, SpecError, lemma
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 SMALL_PAXOS = Paxos(Scope(acceptor=3, ballot=2, value=2))
 
@@ -275,7 +275,7 @@ def test_a_reachable_step_without_a_value_is_an_error_of_the_spec(
 
 
 LESS_THAN_NONE = '''
-from spec.language import Ordered, Protocol, action, require
+from ionian.spec.language import Ordered, Protocol, action, require
 
 
 class Count(Ordered):

@@ -14,17 +14,17 @@ from rich.console import Console
 
 from ionian import assert_holds, check, simulate
 from ionian import check as check_module_export
+from ionian.model_check.explore.contract import Outcome, Progress, Violation
+from ionian.model_check.explore.interpreter import explore
+from ionian.model_check.shared.explaining.explain import explain
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
+from ionian.model_check.shared.running.trace import replay_path
+from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
 from ionian.report.check import print_result
 from ionian.report.printing import console
 from ionian.report.search_progress import progress_line
-from model_check.behaviour.evaluation import TYPE_INVARIANT
-from model_check.behaviour.explain import explain
-from model_check.behaviour.trace import replay_path
-from model_check.behaviour.verdict import EngineError, confirm
-from model_check.explore.contract import Outcome, Progress, Violation
-from model_check.explore.interpreter import explore
-from spec.consensus import Consensus
-from spec.language import (
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.language import (
     IonianError,
     Map,
     Option,
@@ -40,7 +40,7 @@ from spec.language import (
     invariant,
     witness,
 )
-from spec.paxos import Paxos
+from ionian.spec.paxos import Paxos
 
 RULE = "adopt the value of the highest vote"
 
@@ -200,7 +200,7 @@ def test_holds_with_all_figures():
 
 
 def _options():
-    from model_check.explore.contract import Options
+    from ionian.model_check.explore.contract import Options
 
     return Options()
 
@@ -279,7 +279,7 @@ def test_explanations_name_the_conjunct_and_its_values(name, conjunct, values):
 def test_type_invariant_names_the_variable(monkeypatch):
     """Should an ill-typed store pass the language, CPython's state shows it."""
     protocol = Mistyped()
-    monkeypatch.setattr("model_check.behaviour.scope_limits.refresh", lambda _: None)
+    monkeypatch.setattr("ionian.model_check.shared.loading.scope_limits.refresh", lambda _: None)
     monkeypatch.setattr(Mistyped, "lose", lose)
     result = check(protocol, engine="interpreter")
     assert result.property == TYPE_INVARIANT
@@ -311,7 +311,7 @@ def test_a_start_within_a_trace_prolongs_it(violated):
 
 
 def test_an_engine_that_lies_is_found_out(monkeypatch):
-    module = sys.modules["model_check.explore.check"]
+    module = sys.modules["ionian.model_check.explore.check"]
     lies = {
         "finds it true": Violation("agreement", (0, 0)),
         "is not enabled under CPython": Violation("agreement", (0, 99)),
@@ -330,7 +330,7 @@ def test_an_engine_that_lies_is_found_out(monkeypatch):
 
 
 def test_collision_chance_is_calculated_for_fingerprints(monkeypatch):
-    module = sys.modules["model_check.explore.check"]
+    module = sys.modules["ionian.model_check.explore.check"]
     monkeypatch.setattr(
         module.interpreter, "explore", lambda protocol, options: Outcome(distinct_states=10**6)
     )
@@ -469,8 +469,8 @@ def test_simulation_without_a_violation_says_no_more_than_that():
 @pytest.mark.slow
 def test_results_do_not_depend_on_the_hash_seed():
     program = (
-        "import json; from ionian import check, simulate; from spec.paxos import Paxos; "
-        "from spec.language import Scope\n"
+        "import json; from ionian import check, simulate; from ionian.spec.paxos import Paxos; "
+        "from ionian.spec.language import Scope\n"
         "p = Paxos(Scope(acceptor=3, ballot=2, value=2), without=('adopt',))\n"
         "results = [check(p, engine='interpreter', symmetry=True).to_json(), simulate(p, "
         "engine='interpreter', seed=3, walks=20).to_json()]\n"

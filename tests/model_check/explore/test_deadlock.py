@@ -10,12 +10,13 @@ from dataclasses import replace
 import pytest
 
 from ionian import check
+from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
+from ionian.model_check.tla import export
 from ionian.report.check import print_result
 from ionian.report.printing import console
-from model_check.behaviour.verdict import EngineError, confirm
-from model_check.tla import export
-from spec.consensus import Consensus
-from spec.language import (
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.language import (
     IonianError,
     Ordered,
     Protocol,
@@ -26,8 +27,7 @@ from spec.language import (
     record,
     require,
 )
-from spec.paxos import Paxos
-from spec.replicated_log import ReplicatedLog
+from ionian.spec.paxos import Paxos
 from tests.model_check.two_locks import OneWaits, TwoLocks
 
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.explore import interpreter, native
+from ionian.model_check.explore.contract import Options, Progress
+from ionian.model_check.explore.estimate import estimate
 from ionian.report.search_progress import progress_line
-from model_check.explore import interpreter, native
-from model_check.explore.contract import Options, Progress
-from model_check.explore.estimate import estimate
-from spec.language import Scope
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.raft import Raft
 
 SEARCHES = [
     (Paxos(Scope(acceptor=3, ballot=3, value=2)), Options()),

@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step
-from model_check.explore.fewer_actions import without_needless_steps
-from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
-from spec.any_raft import AnyRaft
-from spec.deployed_raft import DeployedRaft
-from spec.replicated_log import Index
-from tests.spec.deployed_play import A, B, C, D, Play
+from ionian.model_check.explore.fewer_actions import without_needless_steps
+from ionian.model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft_family.any_raft import AnyRaft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from tests.spec.raft_family.deployed_play import A, B, C, D, Play
 
 BY_RULE = {experiment.rule: experiment for experiment in EXPERIMENTS["DeployedRaft"]}
 

@@ -4,12 +4,13 @@ undefined expressions.
 
 import pytest
 
-from model_check.behaviour.evaluation import TYPE_INVARIANT, in_scope, successors
-from model_check.behaviour.trace import replay_path
-from model_check.explore.contract import Options
-from model_check.explore.interpreter import explore, permutations, permute
-from spec.consensus import Consensus, Value
-from spec.language import (
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.interpreter import explore, permutations, permute
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, in_scope, successors
+from ionian.model_check.shared.running.trace import replay_path
+from ionian.spec.abstract.consensus import Consensus, Value
+from ionian.spec.abstract.voting import Ballot, Voting
+from ionian.spec.language import (
     IonianError,
     Map,
     Option,
@@ -28,10 +29,9 @@ from spec.language import (
     require,
     witness,
 )
-from spec.language.types import MapType, OptionType, SeqType, SetType, SortType
-from spec.paxos import Acceptor, Paxos
-from spec.quorums import explicit, majorities
-from spec.voting import Ballot, Voting
+from ionian.spec.language.types import MapType, OptionType, SeqType, SetType, SortType
+from ionian.spec.paxos import Acceptor, Paxos
+from ionian.spec.quorums import explicit, majorities
 
 
 class Cell(Sort):

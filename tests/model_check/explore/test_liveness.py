@@ -17,20 +17,19 @@ import numpy.typing as npt
 import pytest
 
 from ionian import assert_holds, check
+from ionian.model_check.explore.contract import Save
+from ionian.model_check.explore.liveness.graph import Graph
+from ionian.model_check.explore.liveness.lasso import unfair
+from ionian.model_check.explore.liveness.search import Path as Lasso
+from ionian.model_check.explore.liveness.search import Search
+from ionian.model_check.explore.native.searching.state_graph import GraphExplorer
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.tla import export
 from ionian.report.check import print_result
 from ionian.report.printing import console
-from model_check.behaviour import itf
-from model_check.behaviour.endless import instances
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.contract import Save
-from model_check.explore.liveness.graph import Graph
-from model_check.explore.liveness.lasso import unfair
-from model_check.explore.liveness.search import Path as Lasso
-from model_check.explore.liveness.search import Search
-from model_check.explore.native.searching.state_graph import GraphExplorer
-from model_check.tla import export
-from spec.elections import Elections
-from spec.language import (
+from ionian.spec.language import (
     IonianError,
     Ordered,
     Protocol,
@@ -43,7 +42,8 @@ from spec.language import (
     leads_to,
     require,
 )
-from spec.proposers import Proposers
+from ionian.spec.paxos_family.proposers import Proposers
+from ionian.spec.raft_family.elections import Elections
 from tests.model_check.readers_writers import ReadersWriters
 from tests.model_check.semaphore import Strong, Weak
 
@@ -343,7 +343,7 @@ def test_a_premise_that_is_never_true_is_named_in_the_verdict() -> None:
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_the_time_limit_also_ends_liveness(engine, monkeypatch) -> None:
     monkeypatch.setattr(
-        "model_check.explore.liveness.check.time",
+        "ionian.model_check.explore.liveness.check.time",
         SimpleNamespace(perf_counter=itertools.count(step=6000).__next__),
     )
     result = check(Clock(), engine=engine, max_time=5000)

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from most_memory import MOST
 
-from model_check.explore import memory
+from ionian.model_check.explore import memory
 
 MB = 1_000_000
 
@@ -42,9 +42,9 @@ def in_new_process(program: str) -> Any:
 
 
 SEARCH = """
-from model_check.explore.check import check
-from spec.language import Scope
-from spec.paxos import Paxos
+from ionian.model_check.explore.check import check
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
 found = check(Paxos(Scope(acceptor=3, ballot=4, value=2)), engine="{engine}", workers={workers}, \
 max_memory={limit})
 new = sum(c.new for c in found.coverage.values())
@@ -74,10 +74,10 @@ def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     """Both copies together never take more than the larger one."""
     before, after = in_new_process("""
 import numpy as np
-from model_check.explore.contract import Options
-from model_check.explore.native.searching import engine
-from model_check.explore.native.storing import table as storing
-from spec.consensus import Consensus
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.searching import engine
+from ionian.model_check.explore.native.storing import table as storing
+from ionian.spec.abstract.consensus import Consensus
 table = storing.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)
 table.room_for(1 << 14)  # the compiler needs memory too
 table.shard_size = 1 << 23

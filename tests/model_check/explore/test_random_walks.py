@@ -6,12 +6,12 @@ from collections import Counter
 
 import numpy as np
 
-from model_check.explore.native.compiling.compiler import Entry
-from model_check.explore.native.compiling.runtime import draw
-from model_check.explore.random_walks import Draws, Task, Walker, walk
-from spec.consensus import Consensus
-from spec.language import Scope
-from spec.voting import Voting
+from ionian.model_check.explore.native.compiling.compiler import Entry
+from ionian.model_check.explore.native.compiling.runtime import draw
+from ionian.model_check.explore.random_walks import Draws, Task, Walker, walk
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Scope
 
 # The first numbers of the authors' own implementation for this seed.
 PUBLISHED = (

@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 
 from ionian.cli.main import run
-from model_check.explore.refine import refine
-from spec.consensus import Consensus
-from spec.language import IonianError, Protocol, Scope
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
-from spec.voting import Voting
+from ionian.model_check.explore.refine import refine
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import IonianError, Protocol, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 PAXOS = Scope(acceptor=3, ballot=2, value=2)
 

@@ -12,22 +12,22 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.explore.check import check
-from model_check.explore.rule_removal import (
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.rule_removal import (
     EXPERIMENTS,
     Experiment,
     RemovalResult,
     experiments_for,
     run_experiment,
 )
-from spec.consensus import Consensus
-from spec.deployed_raft import DeployedRaft
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.language import Protocol
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
-from spec.voting import Voting
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Protocol
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from tests.model_check.broken_rules import ETCD_RAFT, PAXOS, RAFT
 
 
@@ -153,7 +153,7 @@ def test_a_small_spec_needs_no_compiler_and_no_docstrings(
     empty meaning.
     """
     text = '''
-from spec.language import Protocol, Scope, Set, Sort, action, invariant, require
+from ionian.spec.language import Protocol, Scope, Set, Sort, action, invariant, require
 
 class Process(Sort):
     """A process."""

@@ -6,15 +6,15 @@ import pytest
 
 from ionian import simulate
 from ionian.cli.main import run
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.native.searching.engine import Engine
-from spec.any_raft import AnyRaft
-from spec.language import Scope, SpecError
-from spec.paxos import Paxos
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.native.searching.engine import Engine
+from ionian.spec.language import Scope, SpecError
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft_family.any_raft import AnyRaft
 
 CLIMB = """
 from __future__ import annotations
-from spec.language import *
+from ionian.spec.language import *
 
 class Height(Ordered): pass
 

@@ -3,14 +3,14 @@
 import pytest
 
 from ionian.cli.main import run
-from model_check.explore import interpreter
-from model_check.explore.check import check
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.reduction.messages import message_sets
-from model_check.explore.spelling.steps import respelled
-from spec.language import Scope, SpecError
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.spec.language import Scope, SpecError
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from tests.model_check.explore.native.differential import compare
 
 HEAD = """

@@ -4,8 +4,8 @@ import networkx as nx
 import pytest
 
 from ionian import check, state_graph
-from spec.language import IonianError, Scope
-from spec.paxos import Paxos
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.paxos import Paxos
 
 
 @pytest.fixture(scope="module")

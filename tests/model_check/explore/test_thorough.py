@@ -6,14 +6,14 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from model_check.explore.ladder import Ladder
-from model_check.explore.rule_removal import experiments_for, with_covering
-from model_check.explore.thorough import climb
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.rule_removal import experiments_for, with_covering
+from ionian.model_check.explore.thorough import climb
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 FIGURE_8 = "commit-only-entries-of-the-current-term"
 ROOM = """

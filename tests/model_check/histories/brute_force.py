@@ -8,8 +8,8 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from model_check.histories import Model, Operation
-from model_check.histories.models import REFUSED
+from ionian.model_check.histories import Model, Operation
+from ionian.model_check.histories.models import REFUSED
 
 
 def is_linearizable(operations: Sequence[Operation], model: Model) -> bool:

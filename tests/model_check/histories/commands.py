@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ionian.cli.main import run
-from model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.histories import MODELS, check_history, read_history
 
 
 @dataclass(frozen=True)

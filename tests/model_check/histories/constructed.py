@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 
 from hypothesis import strategies as st
 
-from model_check.histories import History, Model, Operation
-from model_check.histories.history import Outcome, Value
-from model_check.histories.models import REFUSED
+from ionian.model_check.histories import History, Model, Operation
+from ionian.model_check.histories.history import Outcome, Value
+from ionian.model_check.histories.models import REFUSED
 
 Call = tuple[str, tuple[Value, ...]]
 

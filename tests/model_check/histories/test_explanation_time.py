@@ -10,8 +10,8 @@ import pytest
 
 from ionian.cli import linearize as command
 from ionian.cli.main import run
-from model_check.histories import KeyValue, checker
-from model_check.histories.search import Search, Stuck, Timeout
+from ionian.model_check.histories import KeyValue, checker
+from ionian.model_check.histories.search import Search, Stuck, Timeout
 from tests.model_check.histories.commands import op
 from tests.model_check.histories.constructed import record
 

@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from brute_force import is_linearizable, until
 from constructed import histories, history, key_value_call, operation, record
 
-from model_check.histories import (
+from ionian.model_check.histories import (
     MODELS,
     KeyValue,
     Model,

@@ -12,9 +12,9 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from model_check.behaviour.input_lines import LONGEST_LINE, InputError
-from model_check.histories import FORMATS, MODELS, formats, read_history
-from model_check.histories.edn import EdnError, parse
+from ionian.model_check.histories import FORMATS, MODELS, formats, read_history
+from ionian.model_check.histories.edn import EdnError, parse
+from ionian.model_check.shared.inputs.input_lines import LONGEST_LINE, InputError
 
 JEPSEN = """INFO  jepsen.util - 0\t:invoke\t:write\t3
 INFO  jepsen.util - 1\t:invoke\t:read\tnil

@@ -2,8 +2,8 @@
 
 import pytest
 
-from model_check.behaviour.input_lines import InputError
-from model_check.histories import FORMATS, Register, check_history, read_history
+from ionian.model_check.histories import FORMATS, Register, check_history, read_history
+from ionian.model_check.shared.inputs.input_lines import InputError
 
 ERROR = '[:timeout {:via #{a.b/C}, "n1" 1.5e3, :at #inst "2026", :f #object[x 0x1f "}"], :c \\]}]'
 SHAPES = {

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.histories.search import Search
+from ionian.model_check.histories.search import Search
 
 
 def line(

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.histories import MODELS, check_history, read_history
 
 FOLDERS = [parent / "shared" / "data" / "histories" for parent in Path(__file__).parents]
 DATA = next((folder for folder in FOLDERS if folder.is_dir()), None)

@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from model_check.behaviour.input_lines import InputError
-from model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.shared.inputs.input_lines import InputError
 from tests.model_check.histories.constructed import key_value_call, record, register_call
 
 DATE = 1_796_117_400

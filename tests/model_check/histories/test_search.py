@@ -29,11 +29,11 @@ from constructed import (
     with_stale_read,
 )
 
-from model_check.histories import MODELS, KeyValue, Model, Operation, Register, check_history
-from model_check.histories.checker import CheckerError, confirm
-from model_check.histories.history import Value
-from model_check.histories.models import REFUSED, Next
-from model_check.histories.search import Search, Stuck, Timeout
+from ionian.model_check.histories import MODELS, KeyValue, Model, Operation, Register, check_history
+from ionian.model_check.histories.checker import CheckerError, confirm
+from ionian.model_check.histories.history import Value
+from ionian.model_check.histories.models import REFUSED, Next
+from ionian.model_check.histories.search import Search, Stuck, Timeout
 
 
 def verdict(operations: Sequence[Operation], model: Model) -> bool:
@@ -518,7 +518,7 @@ def test_a_verdict_stands_where_its_explanation_is_cut_short(
     def cut_short(*_: object) -> None:
         raise error
 
-    monkeypatch.setattr("model_check.histories.checker.explain", cut_short)
+    monkeypatch.setattr("ionian.model_check.histories.checker.explain", cut_short)
     result = check_history(history(operation(0, 1, 2, "read", result=1)), Register(), timeout=5)
     assert (result.verdict, result.violation, result.stopped) == ("not_linearizable", None, stopped)
 

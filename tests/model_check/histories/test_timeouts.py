@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from model_check.histories import MODELS, Register, check_history
-from model_check.histories.first_value import possible_models
-from model_check.histories.search import OutOfSteps, Search
-from model_check.histories.timeouts import Sweep, around
+from ionian.model_check.histories import MODELS, Register, check_history
+from ionian.model_check.histories.first_value import possible_models
+from ionian.model_check.histories.search import OutOfSteps, Search
+from ionian.model_check.histories.timeouts import Sweep, around
 from tests.model_check.histories.brute_force import is_linearizable
 from tests.model_check.histories.constructed import history, operation, record, register_call
 

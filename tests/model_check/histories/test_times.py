@@ -5,9 +5,9 @@ import json
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.input_lines import BadLine
-from model_check.histories import Register, check_history, read_history
-from model_check.histories.times import read_time
+from ionian.model_check.histories import Register, check_history, read_history
+from ionian.model_check.histories.times import read_time
+from ionian.model_check.shared.inputs.input_lines import BadLine
 
 CLOCKS = [
     '"2026-12-01T09:30:00.00000000#Z"',

@@ -11,20 +11,20 @@ from types import ModuleType
 import pytest
 
 from ionian import check
-from model_check.infer.candidates.sifting import explore
-from model_check.infer.candidates.templates import templates
-from model_check.prove.houdini import Suggestion, suggest
-from model_check.prove.obligations import obligations_of
-from model_check.prove.prover import Limits, Prover
-from proofs.paxos import PaxosProof
-from spec.language import Protocol, Scope, SpecError
-from spec.paxos import Paxos
+from ionian.model_check.infer.candidates.sifting import explore
+from ionian.model_check.infer.candidates.templates import templates
+from ionian.model_check.prove.houdini import Suggestion, suggest
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.spec.language import Protocol, Scope, SpecError
+from ionian.spec.paxos import Paxos
 
 Load = Callable[[str], ModuleType]
 # Limits are in seconds of the clock, and the machine may be busy.
 PATIENT = Limits(timeout=60.0)
 
-TEXT = Path("proofs/paxos.py").read_text(encoding="utf-8")
+TEXT = Path("proofs/paxos/proof.py").read_text(encoding="utf-8")
 METHODS = {
     method.name: "\n".join(
         TEXT.splitlines()[method.decorator_list[0].lineno - 1 : method.end_lineno]
@@ -75,8 +75,8 @@ def without(load_spec: Load, deleted: tuple[str, ...]) -> type[Protocol]:
 def offering(load_spec: Load, proof: type[Protocol], methods: str) -> type[Protocol]:
     """A class of candidates for a proof."""
     header = (
-        f"from spec.paxos import *\nfrom {proof.__module__} import *\n"
-        f"from {proof.__module__} import PaxosProof\nfrom spec.language import lemma\n"
+        f"from ionian.spec.paxos import *\nfrom {proof.__module__} import *\n"
+        f"from {proof.__module__} import PaxosProof\nfrom ionian.spec.language import lemma\n"
     )
     offered: type[Protocol] = load_spec(
         f'{header}\n\nclass Candidates(PaxosProof):\n    """Candidates."""\n\n{methods}'

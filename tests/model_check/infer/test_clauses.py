@@ -6,19 +6,19 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model_check.bounded.circuit import TRUE
-from model_check.infer.candidates.sifting import explore
-from model_check.infer.language.clauses import Clause, Variable, Witness
-from model_check.infer.language.phrases import predicates_of_text
-from model_check.infer.language.predicates import Kind, predicates_of_types
-from model_check.infer.lemmas import draft_of
-from model_check.infer.scopes.induction import Counterexample, Induction
-from model_check.infer.scopes.instance import Instance
-from model_check.infer.scopes.samples import blocks_of
-from model_check.infer.scopes.walks import Walker
-from model_check.infer.search.vocabulary import atoms_of, variables_of
-from spec.language import Scope
-from spec.paxos import Paxos
+from ionian.model_check.bounded.circuit import TRUE
+from ionian.model_check.infer.candidates.sifting import explore
+from ionian.model_check.infer.language.clauses import Clause, Variable, Witness
+from ionian.model_check.infer.language.phrases import predicates_of_text
+from ionian.model_check.infer.language.predicates import Kind, predicates_of_types
+from ionian.model_check.infer.lemmas import draft_of
+from ionian.model_check.infer.scopes.induction import Counterexample, Induction
+from ionian.model_check.infer.scopes.instance import Instance
+from ionian.model_check.infer.scopes.samples import blocks_of
+from ionian.model_check.infer.scopes.walks import Walker
+from ionian.model_check.infer.search.vocabulary import atoms_of, variables_of
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
 
 EVERY_TYPE = """
 import enum

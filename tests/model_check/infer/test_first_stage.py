@@ -5,8 +5,8 @@ import re
 import pytest
 
 from ionian.cli.main import run
-from model_check.infer import inference
-from model_check.infer.lemmas import Draft
+from ionian.model_check.infer import inference
+from ionian.model_check.infer.lemmas import Draft
 from tests.model_check.infer.test_users_specs import DESK, PATIENT
 
 NEEDED = """
@@ -97,7 +97,9 @@ def test_a_large_spec_gets_what_the_candidates_prove(suggested, too_large):
 
 @pytest.mark.slow
 def test_the_first_stage_is_not_trusted(suggested, too_large, monkeypatch):
-    monkeypatch.setattr("model_check.infer.candidates.sifting._draft", lambda spec, *_: Draft(spec))
+    monkeypatch.setattr(
+        "ionian.model_check.infer.candidates.sifting._draft", lambda spec, *_: Draft(spec)
+    )
     status, report = suggested(DESK)
     assert status == 3
     assert "the prover cannot repeat the proof" in report

@@ -13,14 +13,14 @@ from types import SimpleNamespace
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour import deadline
-from model_check.behaviour.specs import find_protocol
-from model_check.infer import inference
-from model_check.infer.inference import infer
-from model_check.infer.lemmas import Draft, Lemma
-from model_check.infer.scopes.sizes import first_scopes
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.infer import inference
+from ionian.model_check.infer.inference import infer
+from ionian.model_check.infer.lemmas import Draft, Lemma
+from ionian.model_check.infer.scopes.sizes import first_scopes
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process import deadline
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 FOLDER = Path(__file__).parents[3] / "benchmarks" / "inference"
 PROTOCOLS = sorted((FOLDER / "protocols").glob("*.py"))

@@ -7,13 +7,13 @@ import re
 import pytest
 
 from ionian.cli.main import run
-from model_check.infer import inference
-from model_check.infer.inference import infer
-from model_check.infer.language.clauses import Clause, Literal, Variable
-from model_check.infer.language.predicates import Kind, predicates_of_types
-from model_check.infer.lemmas import draft_of
-from model_check.infer.refuting import refute
-from model_check.infer.scopes.sizes import first_scopes
+from ionian.model_check.infer import inference
+from ionian.model_check.infer.inference import infer
+from ionian.model_check.infer.language.clauses import Clause, Literal, Variable
+from ionian.model_check.infer.language.predicates import Kind, predicates_of_types
+from ionian.model_check.infer.lemmas import draft_of
+from ionian.model_check.infer.refuting import refute
+from ionian.model_check.infer.scopes.sizes import first_scopes
 
 PATIENT = 3_000  # seconds of the clock, on a busy machine
 

@@ -14,10 +14,10 @@ from ionian import (
     require,
     stage,
 )
-from model_check.progress.proof import prove_progress
-from model_check.progress.solving import ClaimProver
-from model_check.prove.processes import IN_THIS_PROCESS
-from model_check.prove.prover import Limits
+from ionian.model_check.progress.proof import prove_progress
+from ionian.model_check.progress.solving import ClaimProver
+from ionian.model_check.prove.processes import IN_THIS_PROCESS
+from ionian.model_check.prove.prover import Limits
 
 
 def proof_of(spec, **options):

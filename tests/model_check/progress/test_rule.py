@@ -7,8 +7,8 @@ import textwrap
 import pytest
 
 from ionian import SpecError
-from model_check.progress.ledger import ledger_of
-from model_check.progress.reading import theorems_of
+from ionian.model_check.progress.ledger import ledger_of
+from ionian.model_check.progress.reading import theorems_of
 from tests.model_check.progress.fair_locks import first_open, proof_of
 
 BASE = """

@@ -8,9 +8,9 @@ import pytest
 
 from ionian import assert_progress, check
 from ionian.cli.main import run
-from model_check.progress.checking import check_progress
-from model_check.progress.reading import theorems_of
-from proofs.progress import find_progress
+from ionian.model_check.progress.checking import check_progress
+from ionian.model_check.progress.reading import theorems_of
+from ionian.shipped_proofs.progress import find_progress
 from tests.model_check.progress import fair_locks
 from tests.model_check.progress.fair_locks import Lock, OldestFirst, StrongLock, first_open
 

@@ -12,15 +12,15 @@ from unittest import mock
 
 import z3
 
-from model_check.prove.comparisons import Comparisons
-from model_check.prove.environment import Frame, Naming
-from model_check.prove.formulas import Formulas
-from model_check.prove.sorts import fold_and, fold_not, fold_or, le, lt, same
-from model_check.prove.steps import Path, Steps
-from model_check.prove.values import Entries, Members, Optional, Record, Scalar, choose
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.language import Protocol, Scope, ir
+from ionian.model_check.prove.comparisons import Comparisons
+from ionian.model_check.prove.environment import Frame, Naming
+from ionian.model_check.prove.formulas import Formulas
+from ionian.model_check.prove.sorts import fold_and, fold_not, fold_or, le, lt, same
+from ionian.model_check.prove.steps import Path, Steps
+from ionian.model_check.prove.values import Entries, Members, Optional, Record, Scalar, choose
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import Protocol, Scope, ir
 
 RAFT = Scope(node=2, term=1, index=1, value=1)
 PAXOS = Scope(acceptor=3, ballot=2, value=2)

@@ -18,9 +18,9 @@ from typing import Any
 
 import z3
 
-from model_check.prove.obligations import Encoding
-from model_check.prove.sorts import is_interned
-from model_check.prove.values import (
+from ionian.model_check.prove.obligations import Encoding
+from ionian.model_check.prove.sorts import is_interned
+from ionian.model_check.prove.values import (
     Entries,
     Members,
     Optional,
@@ -31,9 +31,9 @@ from model_check.prove.values import (
     Value,
     shapes,
 )
-from spec.language import Map, Protocol, Seq, State, Window
-from spec.language.context import activate
-from spec.language.types import (
+from ionian.spec.language import Map, Protocol, Seq, State, Window
+from ionian.spec.language.context import activate
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     OptionType,
@@ -44,7 +44,7 @@ from spec.language.types import (
     Type,
     WindowType,
 )
-from spec.language.values import elements, quorums
+from ionian.spec.language.values import elements, quorums
 
 ABSENT = object()
 """What a state says of a value that is not there."""

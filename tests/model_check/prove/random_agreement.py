@@ -21,11 +21,11 @@ from random_updates import Updates
 from spec_files import load
 from structure_agreement import Agreement
 
-from model_check.bounded.values import MASK_LIMIT
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
-from model_check.prove.prover import Limits, Prover
-from spec.language import Protocol, Scope, SpecError, State
+from ionian.model_check.bounded.values import MASK_LIMIT
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.spec.language import Protocol, Scope, SpecError, State
 
 SECONDS = 0.5
 """The time for each query. Without an answer, the prover claims nothing."""

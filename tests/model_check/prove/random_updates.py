@@ -12,7 +12,7 @@ from textwrap import indent
 
 NAMES = ("n", "p", "n_1")
 SPEC = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort):
     pass

@@ -12,17 +12,17 @@ from typing import Any
 import z3
 from finite_structures import ABSENT, Formula, Reader, Solutions, Structure
 
-from model_check.prove.environment import Frame, Ground
-from model_check.prove.obligations import Encoding
-from model_check.prove.sorts import is_interned
-from model_check.prove.steps import Path
-from spec.language import Protocol, State, ir
-from spec.language.context import activate
-from spec.language.edge.running import run
-from spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
-from spec.language.types import SetType
-from spec.language.values import Undefined
-from spec.language.values.containers import NoEntry
+from ionian.model_check.prove.environment import Frame, Ground
+from ionian.model_check.prove.obligations import Encoding
+from ionian.model_check.prove.sorts import is_interned
+from ionian.model_check.prove.steps import Path
+from ionian.spec.language import Protocol, State, ir
+from ionian.spec.language.context import activate
+from ionian.spec.language.edge.running import run
+from ionian.spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
+from ionian.spec.language.types import SetType
+from ionian.spec.language.values import Undefined
+from ionian.spec.language.values.containers import NoEntry
 
 Arguments = tuple[Any, ...]
 

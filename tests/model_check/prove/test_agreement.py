@@ -21,14 +21,14 @@ from differential import random_state
 from encoding_mutants import LONG_LOGS, MUTANTS
 from structure_agreement import Agreement, disturbed, walk
 
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.consensus import Value
-from spec.language import Protocol, Scope, State
-from spec.raft import Node
-from spec.replicated_log import Index, Term
-from spec.replicated_log import Value as Command
-from spec.voting import Acceptor, Ballot
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.abstract.replicated_log import Value as Command
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import Protocol, Scope, State
+from ionian.spec.raft import Node
 
 
 class PaxosUpsideDown(PaxosProof):

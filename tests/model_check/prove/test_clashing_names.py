@@ -5,13 +5,13 @@ unnoticed.
 import pytest
 
 from ionian import SpecError, prove
-from model_check.behaviour.redefined import redefinitions
-from model_check.prove import proof
-from proofs import SHIPPED, shipped_proof
+from ionian.model_check.prove import proof
+from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.proofs import SHIPPED, shipped_proof
 
 SPEC = """
 import z3
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort): pass
 class Count(Ordered): pass

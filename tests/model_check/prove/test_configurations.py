@@ -3,15 +3,15 @@
 import pytest
 import z3
 
-from model_check.behaviour.switches import switches_off
-from model_check.explore.check import check
-from model_check.prove.obligations import UNTOUCHED, Obligation
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from spec.language import Scope, ScopeError, SpecError
+from ionian.model_check.explore.check import check
+from ionian.model_check.prove.obligations import UNTOUCHED, Obligation
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.shared.running.switches import switches_off
+from ionian.spec.language import Scope, ScopeError, SpecError
 
 POLL = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort): ...
 

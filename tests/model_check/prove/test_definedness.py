@@ -10,17 +10,17 @@ from types import ModuleType
 import pytest
 
 from ionian.cli.main import run
-from model_check.prove.definedness import DEFINED
-from model_check.prove.obligations import IMPLICATION, obligations_of
-from model_check.prove.prover import Discharge, Limits, Prover
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.language import Protocol
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.obligations import IMPLICATION, obligations_of
+from ionian.model_check.prove.prover import Discharge, Limits, Prover
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import Protocol
 
 SPEC = '''
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Map, Option, Position, Protocol, Scope, Seq, Set, Sort, Window, action, action_property, \
 first, invariant, record, require,
 )

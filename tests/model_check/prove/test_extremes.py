@@ -15,11 +15,11 @@ from differential import random_state
 from structure_agreement import Agreement
 
 from ionian import Scope, SpecError, prove
-from model_check.prove import formulas, proof
-from model_check.prove.sorts import lt
+from ionian.model_check.prove import formulas, proof
+from ionian.model_check.prove.sorts import lt
 
 SPEC = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Node({node}): pass
 class Count(Ordered): pass

@@ -13,17 +13,17 @@ import pytest
 import z3
 
 from ionian import check
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from model_check.prove.obligations import obligations_of
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from spec.language import Protocol, SpecError
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.spec.language import Protocol, SpecError
 
 Load = Callable[[str], ModuleType]
 HEAD = """
 from __future__ import annotations
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort): pass
 class Term(Ordered): pass

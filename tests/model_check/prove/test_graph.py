@@ -9,13 +9,13 @@ from xml.etree import ElementTree
 
 import pytest
 
-from model_check.prove.definedness import DEFINED
-from model_check.prove.graph import OWN, proof_graph, write_proof_graph
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import Obligation
-from proofs.paxos import PaxosProof
-from proofs.raft import RaftProof
-from spec.language import IonianError, Protocol
+from ionian.model_check.prove.definedness import DEFINED
+from ionian.model_check.prove.graph import OWN, proof_graph, write_proof_graph
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import Obligation
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.language import IonianError, Protocol
 
 SUPPORTS = {
     Obligation("init", "agreement"): [[]],

@@ -12,31 +12,31 @@ import pytest
 import z3
 
 from ionian import check
+from ionian.model_check.bounded import induction
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.circuit import FALSE, TRUE
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.bounded.steps import Encoder
+from ionian.model_check.explore.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.infer.inference import infer
+from ionian.model_check.prove import formulas, proof
+from ionian.model_check.prove.environment import Naming
+from ionian.model_check.prove.houdini import suggest
+from ionian.model_check.prove.obligations import Encoding
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.sorts import le, lt
+from ionian.model_check.shared.running.trace import first_wrong_step
+from ionian.model_check.tla.module import Module
 from ionian.report.bounded import print_bmc, print_induction
 from ionian.report.inference import print_inference
 from ionian.report.printing import console
 from ionian.report.proof import print_proof
-from model_check.behaviour.trace import first_wrong_step
-from model_check.bounded import induction
-from model_check.bounded.bmc import bmc
-from model_check.bounded.circuit import FALSE, TRUE
-from model_check.bounded.induction import induct
-from model_check.bounded.steps import Encoder
-from model_check.explore.cross_check import Claim, CrossCheck, cross_check
-from model_check.infer.inference import infer
-from model_check.prove import formulas, proof
-from model_check.prove.environment import Naming
-from model_check.prove.houdini import suggest
-from model_check.prove.obligations import Encoding
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.selection import Selection
-from model_check.prove.sorts import le, lt
-from model_check.tla.module import Module
-from spec.language import Scope, SpecError, ir
+from ionian.spec.language import Scope, SpecError, ir
 
 HEAD = """
 from __future__ import annotations
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort): pass
 class Count(Ordered): pass

@@ -7,9 +7,9 @@ from __future__ import annotations
 import pytest
 
 from ionian import Scope, ScopeError, SpecError, check
-from model_check.bounded.bmc import bmc
-from model_check.prove.needs_scope import refuse_what_needs_a_scope
-from model_check.prove.prover import Limits, Prover
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.prove.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.prover import Limits, Prover
 
 LOCK = """
 import enum

@@ -8,12 +8,12 @@ from types import ModuleType
 import pytest
 
 from ionian import check
-from model_check.prove.obligations import obligations_of
-from model_check.prove.prover import Limits, Prover
-from spec.language import Protocol, SpecError
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.spec.language import Protocol, SpecError
 
 LINKS = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort):
     pass

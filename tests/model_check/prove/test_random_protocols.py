@@ -17,8 +17,8 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "bounded"))
 sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
 from random_agreement import compare, compare_steps
 
-from model_check.prove.definedness import Definedness
-from spec.language import ir
+from ionian.model_check.prove.definedness import Definedness
+from ionian.spec.language import ir
 
 COUNT = 40
 """Random protocols in the default tests."""

@@ -8,17 +8,17 @@ from types import ModuleType
 import pytest
 
 from ionian import check
-from model_check.prove.obligations import obligations_of
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from spec.language import SpecError
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.spec.language import SpecError
 
 # Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong`
 # would be proved.
 SPEC = '''
 from __future__ import annotations
 
-from spec.language import Map, Ordered, Protocol, Scope, Sort, action, invariant, require
+from ionian.spec.language import Map, Ordered, Protocol, Scope, Sort, action, invariant, require
 
 
 class Node(Sort):
@@ -76,7 +76,7 @@ somewhere."""
 MEMBERS = '''
 from __future__ import annotations
 
-from spec.language import Protocol, Scope, Set, Sort, action, invariant, is_majority, require
+from ionian.spec.language import Protocol, Scope, Set, Sort, action, invariant, is_majority, require
 
 
 class Node(Sort):

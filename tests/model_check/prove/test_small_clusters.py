@@ -2,9 +2,9 @@
 
 import pytest
 
-from model_check.prove.obligations import Obligation
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.result import scope_of
+from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.result import scope_of
 
 SPEC = """
 from ionian import *

@@ -2,11 +2,11 @@
 
 import pytest
 
-from model_check.prove.obligations import obligations_of
-from model_check.prove.provable import check_provable
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.sort_order import default_order
-from proofs import shipped_proof
+from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.sort_order import default_order
+from ionian.proofs import shipped_proof
 
 LOGS = """
 from ionian import Map, Position, Protocol, Scope, Seq, Sort, action, invariant

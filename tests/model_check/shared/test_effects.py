@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import pytest
 
-from model_check.behaviour.effects import writes
-from spec.deployed_raft import DeployedRaft
-from spec.language.ir import written
-from spec.multi_paxos import MultiPaxos
+from ionian.model_check.shared.running.effects import writes
+from ionian.spec.language.ir import written
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 SPEC = DeployedRaft().ir
 MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"}

@@ -5,8 +5,8 @@ import sys
 
 import pytest
 
-from model_check.behaviour import extras
-from spec.language import errors
+from ionian.model_check.shared.process import extras
+from ionian.spec.language import errors
 
 CLONE = extras._ROOT
 

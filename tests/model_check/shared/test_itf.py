@@ -8,17 +8,17 @@ import random
 import itf_py
 import pytest
 
-from model_check.behaviour import itf
-from model_check.behaviour.evaluation import successors
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step
-from spec.consensus import Consensus
-from spec.language import IonianError, Map, Scope, Seq, Set, Window
-from spec.language.types import MapType, OptionType, SeqType, SetType, SortType, WindowType
-from spec.paxos import Paxos
-from spec.quorums import explicit
-from spec.raft import Index, Node, Raft, Term
-from spec.replicated_log import ReplicatedLog
-from spec.voting import Voting
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import IonianError, Map, Scope, Seq, Set, Window
+from ionian.spec.language.types import MapType, OptionType, SeqType, SetType, SortType, WindowType
+from ionian.spec.paxos import Paxos
+from ionian.spec.quorums import explicit
+from ionian.spec.raft import Index, Node, Raft, Term
 
 PROTOCOLS = [
     Consensus(Scope(value=2), without=("choose only once",)),

@@ -11,25 +11,25 @@ import pytest
 from rich.console import Console
 
 from ionian import check
+from ionian.model_check.explore.distinct_values import with_distinct_values
+from ionian.model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.explaining.rule_notes import rule_notes
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
 from ionian.report.counterexample import print_explanation, print_trace
-from model_check.behaviour.explain import Explanation
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.rule_notes import rule_notes
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step
-from model_check.explore.distinct_values import with_distinct_values
-from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
-from spec.consensus import Consensus
-from spec.language import Protocol, Scope, SpecError
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.language import Protocol, Scope, SpecError
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 VOTE_TWICE = Raft(Scope(node=3, term=1, index=1, value=1), without=("vote once per term",))
 NOT_SO_SOON = {"abdicate", "recall_snapshot"}
 """Actions of deployed-raft that take more than a small scope."""
 LOCK = '''
 from enum import Enum
-from spec.language import Map, Option, Protocol, Scope, Sort, action, invariant, require
+from ionian.spec.language import Map, Option, Protocol, Scope, Sort, action, invariant, require
 
 class Process(Sort):
     """A process."""

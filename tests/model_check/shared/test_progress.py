@@ -9,8 +9,8 @@ import pytest
 from rich.console import Console
 from rich.text import Text
 
-from model_check.behaviour import progress
-from model_check.behaviour.progress import doing, live, live_line
+from ionian.model_check.shared.process import progress
+from ionian.model_check.shared.process.progress import doing, live, live_line
 
 
 def shows(out: Console, text: str) -> bool:

@@ -5,16 +5,16 @@ from pathlib import Path
 
 import pytest
 
-import spec.raft
-from model_check.behaviour.refusal import nearest_refusal
-from model_check.behaviour.refusal import refusal as refusal_of
-from model_check.behaviour.run import Run
-from spec.language import Scope, Seq, SpecError, Step
-from spec.paxos import Accept, Acceptor, Ballot, Paxos, Prepare, Promise
-from spec.paxos import Value as PaxosValue
-from spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
-from spec.replicated_log import Entry, Index, Term, Value
-from spec.voting import Voting
+import ionian.spec.raft
+from ionian.model_check.shared.explaining.refusal import nearest_refusal
+from ionian.model_check.shared.explaining.refusal import refusal as refusal_of
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Scope, Seq, SpecError, Step
+from ionian.spec.paxos import Accept, Acceptor, Ballot, Paxos, Prepare, Promise
+from ionian.spec.paxos import Value as PaxosValue
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
 from tests.model_check.violations import violations
 
 HUGE = Scope(node=3, term=1_000_000, index=1_000_000, value=1_000_000)
@@ -135,7 +135,7 @@ def test_a_refusal_names_its_rule_and_place():
     assert refusal.conjunct == "m.term >= self.current_term[n]"
     assert refusal.values == (("m.term", "1"), ("self.current_term[n]", "2"), ("n", "n1"))
     file, line = refusal.place.split(":")
-    source = Path(spec.raft.__file__)
+    source = Path(ionian.spec.raft.__file__)
     assert source.samefile(file)
     assert (
         'require(m.term >= self.current_term[n], rule="ignore stale-term messages")'
@@ -219,7 +219,7 @@ def test_arguments_that_cannot_be():
 
 def test_an_undefined_step_is_an_error_of_the_spec(load_spec):
     module = load_spec(
-        "from spec.language import *\n"
+        "from ionian.spec.language import *\n"
         "class Level(Ordered):\n    '''A height.'''\n"
         "class Odd(Protocol):\n    '''Odd.'''\n    level: Level\n    seen: Set[Level]\n"
         "    def init(self) -> None:\n        '''Zero.'''\n        self.level = Level(0)\n"

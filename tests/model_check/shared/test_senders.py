@@ -7,9 +7,18 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.trace import Origin, Trace
-from spec.language import Channels, Duplicating, Lossy, Protocol, Reordering, Scope, Sort, action
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import (
+    Channels,
+    Duplicating,
+    Lossy,
+    Protocol,
+    Reordering,
+    Scope,
+    Sort,
+    action,
+)
 
 
 class Node(Sort):

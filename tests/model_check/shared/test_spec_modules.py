@@ -12,11 +12,11 @@ import pytest
 
 from ionian import SpecError, check, refine
 from ionian.cli.watch import _texts
-from model_check.behaviour import spec_modules
-from model_check.behaviour.specs import file_of, find_protocol
-from model_check.explore.refine import mapping_to
-from model_check.infer.candidates.sifting import with_templates
-from spec.language.source import tree_of_text
+from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.infer.candidates.sifting import with_templates
+from ionian.model_check.shared.loading import spec_modules
+from ionian.model_check.shared.loading.specs import file_of, find_protocol
+from ionian.spec.language.source import tree_of_text
 
 COUNTER = """
 from ionian import *

@@ -9,15 +9,15 @@ from collections.abc import Callable
 
 import pytest
 
-from model_check.behaviour.verdict import EngineResult, worst_status
-from model_check.bounded.bmc import bmc
-from model_check.bounded.induction import induct
-from model_check.explore.check import check
-from model_check.explore.refine import refine
-from model_check.explore.simulate import simulate
-from spec.consensus import Consensus
-from spec.language import Protocol, Scope
-from spec.voting import Voting
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.bounded.induction import induct
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.refine import refine
+from ionian.model_check.explore.simulate import simulate
+from ionian.model_check.shared.verdicts.verdict import EngineResult, worst_status
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Protocol, Scope
 
 ORIGIN = "caveats spec scope quorums without verdict stopped seconds"
 BROKEN = Consensus(Scope(value=2), without=("choose only once",))

@@ -10,18 +10,18 @@ import textwrap
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from model_check.symbolic import shapes
-from model_check.symbolic.code import hooks
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.paths.inputs import solve
-from model_check.symbolic.paths.path import Search
-from model_check.symbolic.proving.replays import plain_form
-from model_check.symbolic.values.choices import same
-from model_check.symbolic.values.lists import items_of
-from model_check.symbolic.values.run import now, running
-from model_check.symbolic.values.signals import PathEnd, Undecided
-from model_check.symbolic.values.tables import entries_of, members_of
-from model_check.symbolic.values.terms import all_of, not_
+from ionian.model_check.symbolic import shapes
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.paths.inputs import solve
+from ionian.model_check.symbolic.paths.path import Search
+from ionian.model_check.symbolic.proving.replays import plain_form
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.run import now, running
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
+from ionian.model_check.symbolic.values.tables import entries_of, members_of
+from ionian.model_check.symbolic.values.terms import all_of, not_
 
 KEYS = (1, 2, 3)
 _numbers = itertools.count()

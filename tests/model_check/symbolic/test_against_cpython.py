@@ -10,7 +10,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from model_check.symbolic.values import lists
+from ionian.model_check.symbolic.values import lists
 from tests.model_check.symbolic.programs import KEYS, Maybe, imported, in_cpython, on_paths
 
 # In a form, I is a number, B a truth value, L a list, S a set, K a key and X a statement.

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 import pytest
 
-from model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import Undecided
 from tests.model_check.symbolic.programs import Maybe, imported, in_cpython, on_paths
 
 ARGUMENTS = (2, 7, Maybe(None), [4, 5, 6], {1, 3}, {1: 10, 2: 20})

@@ -9,19 +9,19 @@ from contextlib import suppress
 
 import pytest
 
-from model_check.symbolic import shapes
-from model_check.symbolic.code import hooks
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.paths.path import Search
-from model_check.symbolic.paths.replay import Replay
-from model_check.symbolic.shapes.ids import any_ids
-from model_check.symbolic.spec.quorums import Support
-from model_check.symbolic.values.choices import same
-from model_check.symbolic.values.clusters import Cluster, Tally
-from model_check.symbolic.values.crowds import all_members
-from model_check.symbolic.values.run import running
-from model_check.symbolic.values.signals import PathEnd, Undecided, Violation
-from model_check.symbolic.values.terms import all_of
+from ionian.model_check.symbolic import shapes
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.paths.path import Search
+from ionian.model_check.symbolic.paths.replay import Replay
+from ionian.model_check.symbolic.shapes.ids import any_ids
+from ionian.model_check.symbolic.spec.quorums import Support
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.clusters import Cluster, Tally
+from ionian.model_check.symbolic.values.crowds import all_members
+from ionian.model_check.symbolic.values.run import running
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
+from ionian.model_check.symbolic.values.terms import all_of
 from tests.model_check.symbolic.programs import imported, in_cpython
 
 # In a form, I is a number, K a node that the call names, S a set of nodes and L a list of numbers.

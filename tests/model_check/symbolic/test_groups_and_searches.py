@@ -9,19 +9,19 @@ from itertools import compress, permutations, product
 
 import pytest
 
-from model_check.symbolic import shapes
-from model_check.symbolic.code import hooks
-from model_check.symbolic.code.live import Program
-from model_check.symbolic.paths.lasts import last_where
-from model_check.symbolic.paths.pairs import for_all_pairs
-from model_check.symbolic.paths.path import Search
-from model_check.symbolic.paths.replay import Replay
-from model_check.symbolic.values.choices import same
-from model_check.symbolic.values.groups import Group
-from model_check.symbolic.values.lists import items_of
-from model_check.symbolic.values.run import running
-from model_check.symbolic.values.signals import PathEnd, Undecided, Violation
-from model_check.symbolic.values.terms import all_of, flag, implies, not_, number
+from ionian.model_check.symbolic import shapes
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.paths.lasts import last_where
+from ionian.model_check.symbolic.paths.pairs import for_all_pairs
+from ionian.model_check.symbolic.paths.path import Search
+from ionian.model_check.symbolic.paths.replay import Replay
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.groups import Group
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.run import running
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
+from ionian.model_check.symbolic.values.terms import all_of, flag, implies, not_, number
 from tests.model_check.symbolic.programs import imported, in_cpython
 
 IDS = (5, 2, 8)

@@ -11,15 +11,15 @@ from pathlib import Path
 
 import pytest
 
-from model_check.symbolic.code import calls
-from model_check.symbolic.proving import prover
-from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import Obligation, Settings, Subject, call
-from model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
-from model_check.symbolic.values.lists import length
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import any_of, number
-from spec.language import IonianError
+from ionian.model_check.symbolic.code import calls
+from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving.campaign import prove_all
+from ionian.model_check.symbolic.proving.obligations import Obligation, Settings, Subject, call
+from ionian.model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
+from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import any_of, number
+from ionian.spec.language import IonianError
 from tests.model_check.symbolic.programs import imported
 
 TALLY = """
@@ -451,9 +451,9 @@ def test_an_interrupted_proof_is_inconclusive_and_goes_on_later(tmp_path):
 
 
 def test_workers_refuse_other_code_than_their_parents(monkeypatch):
-    from conformance.code_proofs import prove_code
-    from impl.paxos import proposer
+    from ionian.conformance.code_proofs import prove_code
+    from ionian.impl.paxos import proposer
 
     monkeypatch.setattr(proposer, "_MOST_DOUBLINGS", 5)
-    with pytest.raises(IonianError, match="impl.paxos or its proof has changed meanwhile"):
+    with pytest.raises(IonianError, match="ionian.impl.paxos or its proof has changed meanwhile"):
         prove_code("paxos", 1, Settings(jobs=1))

@@ -15,19 +15,19 @@ from click.testing import CliRunner
 from ionian import Result, check
 from ionian.cli.export import export as export_command
 from ionian.cli.main import run
-from model_check.behaviour.evaluation import abstraction
-from model_check.behaviour.history import without_history
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from model_check.explore.check import explorer_of
-from model_check.explore.contract import Options
-from model_check.explore.refine import mapping_to, refine
-from model_check.tla import export
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.language import Protocol, Scope, SpecError, ir
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
-from spec.quorums import explicit
-from spec.raft import Raft
+from ionian.model_check.explore.check import explorer_of
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.refine import mapping_to, refine
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.model_check.shared.running.history import without_history
+from ionian.model_check.tla import export
+from ionian.spec.language import Protocol, Scope, SpecError, ir
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.quorums import explicit
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from tests.model_check.odd_corners import Counting, Lamp, MeetingNames, OddCorners, Painted, Watched
 from tests.model_check.tlc import JAR, Entry, ask, entries
 
@@ -35,7 +35,7 @@ SMALL = 3_000
 """Distinct states up to which the interpreter is done with an entry before the compiler is."""
 QUICK = 500
 """Distinct states up to which it takes seconds."""
-SLOW = {"etcd-raft": 0, "deployed-raft": 100, "proofs/raft.py:RaftProof": 0}
+SLOW = {"etcd-raft": 0, "deployed-raft": 100, "proofs/raft/proof.py:RaftProof": 0}
 """The same where a state has many steps."""
 
 
@@ -289,7 +289,7 @@ def test_sorts_with_one_initial_keep_apart():
 
 
 LOOP = """
-from spec.language import *
+from ionian.spec.language import *
 class Node(Sort):
     "A node."
 class P(Protocol):
@@ -306,7 +306,7 @@ class P(Protocol):
 
 
 WORDS = """
-from spec.language import *
+from ionian.spec.language import *
 class Node(Sort):
     "A node."
 @record
@@ -425,8 +425,8 @@ def test_quorums_that_are_given_are_those_of_what_is_refined():
 
 
 ONE_NAME = """
-from spec.consensus import Consensus as Above, Value
-from spec.language import *
+from ionian.spec.abstract.consensus import Consensus as Above, Value
+from ionian.spec.language import *
 class Consensus(Protocol):
     "It chooses nothing."
     default_scope = Scope(value=2)

@@ -26,12 +26,12 @@ from random_protocols import Generator, at_scope
 from random_types import BOOL, COLOUR, NODE, TERM, written
 from spec_files import load
 
-from model_check.explore import interpreter
-from model_check.explore.check import check
-from model_check.explore.contract import Options, Outcome
-from model_check.tla import export, expressions
-from model_check.tla.layout import atom
-from spec.language import IonianError, Protocol, Scope, SpecError
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.tla import export, expressions
+from ionian.model_check.tla.layout import atom
+from ionian.spec.language import IonianError, Protocol, Scope, SpecError
 from tests.model_check.tlc import JAR, judge
 
 COUNT = 5

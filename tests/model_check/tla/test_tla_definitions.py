@@ -12,11 +12,11 @@ from textwrap import indent
 
 import pytest
 
-from model_check.tla import export
+from ionian.model_check.tla import export
 from tests.model_check import tlc
 
 SPEC = """
-from spec.language import *
+from ionian.spec.language import *
 class Node(Ordered):
     "A node."
 class P(Protocol):

@@ -4,7 +4,18 @@ looked up, and in some in which they must not be.
 
 from __future__ import annotations
 
-from spec.language import Map, Option, Ordered, Protocol, Scope, Set, Sort, action, record, require
+from ionian.spec.language import (
+    Map,
+    Option,
+    Ordered,
+    Protocol,
+    Scope,
+    Set,
+    Sort,
+    action,
+    record,
+    require,
+)
 
 
 class Node(Sort):

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import atheris
 
-with atheris.instrument_imports(include=["model_check.traces"]):
-    from model_check.behaviour.input_lines import InputError
-    from model_check.traces.validate import check_trace
+with atheris.instrument_imports(include=["ionian.model_check.traces"]):
+    from ionian.model_check.shared.inputs.input_lines import InputError
+    from ionian.model_check.traces.validate import check_trace
 
 from tests.model_check.traces.ionian_traces import ELECTION, HEADER, LOGGED, REPLICATION
 

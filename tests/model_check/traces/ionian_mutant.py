@@ -12,8 +12,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from impl.simulation.nemesis import KINDS
-from model_check.traces.validate import check_trace
+from ionian.impl.simulation.nemesis import KINDS
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import MANY_CRASHES, simulated
 
 

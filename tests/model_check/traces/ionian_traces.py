@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from impl.raft import TraceLines
-from impl.simulation.latency import MILLISECOND
-from impl.simulation.nemesis import KINDS, draw_cluster, draw_faults
-from impl.simulation.simulation import Simulation
-from impl.simulation.workload import Workload
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import Result
+from ionian.impl.raft import TraceLines
+from ionian.impl.simulation.latency import MILLISECOND
+from ionian.impl.simulation.nemesis import KINDS, draw_cluster, draw_faults
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import Result
 
 Line = dict[str, Any]
 

@@ -12,14 +12,14 @@ from collections import Counter
 from functools import cache
 from pathlib import Path
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.traces.etcd import checker as etcd
-from model_check.traces.etcd.lines import read_etcd_events
-from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.ionian.given_disks import given_disks
-from model_check.traces.ionian.lines import ROLES, read_header, read_lines
-from model_check.traces.monitor.etcd_lines import monitor_events
-from model_check.traces.monitor.ionian_lines import LineMonitor
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.traces.etcd import checker as etcd
+from ionian.model_check.traces.etcd.lines import read_etcd_events
+from ionian.model_check.traces.ionian.checker import TraceChecker
+from ionian.model_check.traces.ionian.given_disks import given_disks
+from ionian.model_check.traces.ionian.lines import ROLES, read_header, read_lines
+from ionian.model_check.traces.monitor.etcd_lines import monitor_events
+from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
 from tests.model_check.traces import falsified_traces
 from tests.model_check.traces.careless_raft import MISTAKES, careless_trace
 

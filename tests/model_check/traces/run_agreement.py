@@ -9,9 +9,9 @@ from unittest import mock
 
 import pytest
 
-from model_check.behaviour.evaluation import guarded, ill_typed
-from model_check.behaviour.run import Run
-from spec.language import Map, Protocol, SpecError, State, Step
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.evaluation import guarded, ill_typed
+from ionian.spec.language import Map, Protocol, SpecError, State, Step
 
 
 def changed(before: State, after: State) -> set[tuple[str, tuple[Any, ...]]]:

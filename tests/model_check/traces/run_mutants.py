@@ -9,9 +9,9 @@ from contextlib import contextmanager
 from typing import Any
 from unittest import mock
 
-from model_check.behaviour import run as running
-from model_check.behaviour.run import Run
-from model_check.behaviour.run_values import (
+from ionian.model_check.shared.given_steps import run as running
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.given_steps.run_values import (
     ADDED,
     REMOVED,
     WHOLE,
@@ -21,8 +21,8 @@ from model_check.behaviour.run_values import (
     Members,
     undo,
 )
-from spec.language import Protocol, Window
-from spec.language.types import SetType
+from ionian.spec.language import Protocol, Window
+from ionian.spec.language.types import SetType
 
 
 def _undoes_all_but(

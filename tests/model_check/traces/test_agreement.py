@@ -19,7 +19,7 @@ from run_agreement import agree_along
 from shipped import SMALL
 from spec_files import load
 
-from spec.language import Protocol, SpecError
+from ionian.spec.language import Protocol, SpecError
 
 
 def random_protocol(seed: int, folder: Path) -> tuple[Protocol | None, random.Random]:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.ionian.lines import STATE_FIELDS
+from ionian.model_check.traces.ionian.lines import STATE_FIELDS
 from tests.model_check.traces.gossiping_raft import GossipingRun
 from tests.model_check.traces.ionian_traces import HEADER, call, checked, receive, send, start
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import by_kind
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import by_kind
 from tests.model_check.traces.falsified_traces import falsified_line
 from tests.model_check.traces.ionian_traces import (
     ELECTION,

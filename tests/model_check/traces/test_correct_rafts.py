@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.ionian.lines import STATE_FIELDS
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.ionian.lines import STATE_FIELDS
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import (
     ELECTION,
     FIRST,

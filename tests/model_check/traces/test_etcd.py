@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.etcd import checker as etcd
-from model_check.traces.etcd.checker import TraceChecker
-from model_check.traces.etcd.lines import Event, read_etcd_events
-from model_check.traces.etcd.state import Replay, Way
-from model_check.traces.file import TraceFile
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Node
+from ionian.model_check.traces.etcd import checker as etcd
+from ionian.model_check.traces.etcd.checker import TraceChecker
+from ionian.model_check.traces.etcd.lines import Event, read_etcd_events
+from ionian.model_check.traces.etcd.state import Replay, Way
+from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.raft_family.etcd_raft.records import Node
 from tests.model_check.traces.etcd_by_hand import ByHand
 
 

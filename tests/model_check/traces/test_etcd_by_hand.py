@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.etcd_by_hand import ByHand, Wire
 
 ALL = ["1", "2", "3"]

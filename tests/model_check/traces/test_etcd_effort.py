@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.etcd import checker, effort
-from model_check.traces.etcd.lines import read_etcd_events
-from model_check.traces.etcd.state import Replay
-from model_check.traces.file import TraceFile
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import NOT_ALL_TRIED
+from ionian.model_check.traces.etcd import checker, effort
+from ionian.model_check.traces.etcd.lines import read_etcd_events
+from ionian.model_check.traces.etcd.state import Replay
+from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import NOT_ALL_TRIED
 from tests.model_check.traces.falsified_traces import read_lines, write_lines
 
 DATA = Path(__file__).parents[2] / "data" / "etcd"

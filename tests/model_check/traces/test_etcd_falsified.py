@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.falsified_traces import (
     falsifications,
     may_be_a_behaviour,

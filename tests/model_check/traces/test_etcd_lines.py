@@ -12,10 +12,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from model_check.behaviour.input_lines import LONGEST_LINE, InputError, at_its_place
-from model_check.traces.etcd.lines import MOST_NODES, read_etcd_events
-from model_check.traces.file import TraceFile
-from model_check.traces.validate import check_trace
+from ionian.model_check.shared.inputs.input_lines import LONGEST_LINE, InputError, at_its_place
+from ionian.model_check.traces.etcd.lines import MOST_NODES, read_etcd_events
+from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.validate import check_trace
 
 GOOD = {
     "tag": "trace",

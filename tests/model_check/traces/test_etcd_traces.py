@@ -17,12 +17,12 @@ from typing import Any
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.etcd import checker as etcd
-from model_check.traces.etcd.lines import Event
-from model_check.traces.etcd.state import Replay, Way
-from model_check.traces.validate import check_trace
-from model_check.traces.verdict import TraceMismatch
-from spec.etcd_raft.records import Node
+from ionian.model_check.traces.etcd import checker as etcd
+from ionian.model_check.traces.etcd.lines import Event
+from ionian.model_check.traces.etcd.state import Replay, Way
+from ionian.model_check.traces.validate import check_trace
+from ionian.model_check.traces.verdict import TraceMismatch
+from ionian.spec.raft_family.etcd_raft.records import Node
 from tests.model_check.traces.falsified_traces import falsified_line
 
 DATA = Path(__file__).parents[2] / "data" / "etcd"
@@ -166,7 +166,10 @@ def test_the_command_says_what_departs_and_writes_it_down(
     assert run(["trace", "validate", str(GOOD[0]), str(bad), "--json", str(written)]) == 1
     shown = capsys.readouterr().out
     assert f"VALID  {GOOD[0]}: " in shown
-    assert "guard: is_majority(members, config.incoming), spec/etcd_raft/nodes.py:" in shown
+    assert (
+        "guard: is_majority(members, config.incoming), spec/raft_family/etcd_raft/nodes.py:"
+        in shown
+    )
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["line"]) == ("valid", None)
     assert (second["verdict"], second["line"], second["action"]) == (

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from model_check.behaviour.input_lines import BadLine
-from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.ionian.given_disks import given_disks
-from model_check.traces.ionian.lines import (
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.traces.ionian.checker import TraceChecker
+from ionian.model_check.traces.ionian.given_disks import given_disks
+from ionian.model_check.traces.ionian.lines import (
     EVENTS,
     MESSAGES,
     STATE_FIELDS,

@@ -19,8 +19,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ionian.cli.main import run
-from model_check.behaviour.input_lines import InputError
-from model_check.traces.validate import check_trace
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import (
     ASKED,
     ELECTION,

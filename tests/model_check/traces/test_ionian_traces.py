@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.traces.ionian import restarts as ionian_restart
-from model_check.traces.ionian.lines import EVENTS, MESSAGES
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.ionian import restarts as ionian_restart
+from ionian.model_check.traces.ionian.lines import EVENTS, MESSAGES
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import (
     ASKED,
     ELECTION,

@@ -15,9 +15,9 @@ sys.path.insert(0, str(Path(__file__).parent))
 import asked_fields
 from run_agreement import agree_along
 
-from model_check.behaviour import lookups
-from model_check.behaviour.lookups import with_lookups
-from model_check.behaviour.run_values import Members
+from ionian.model_check.shared.given_steps import lookups
+from ionian.model_check.shared.given_steps.lookups import with_lookups
+from ionian.model_check.shared.given_steps.run_values import Members
 
 
 class Pair(NamedTuple):

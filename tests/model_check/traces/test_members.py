@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces.validate import check_trace
 from ionian.report.page import write_recording
 from ionian.report.traces import recording_of
-from model_check.behaviour.input_lines import InputError
-from model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import (
     HEADER,
     LEADS,

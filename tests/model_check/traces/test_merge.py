@@ -14,9 +14,9 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.input_lines import InputError
-from model_check.traces.ionian.merge import merge
-from model_check.traces.validate import check_trace
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces.ionian.merge import merge
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.ionian_traces import (
     HEADER,
     LEADS,

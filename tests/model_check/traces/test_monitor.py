@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.traces.etcd import checker as etcd
+from ionian.model_check.traces.ionian.checker import TraceChecker
+from ionian.model_check.traces.ionian.merge import merge
+from ionian.model_check.traces.monitor.rules import PROPERTIES
+from ionian.model_check.traces.validate import check_trace
 from ionian.report.traces import recording_of
-from model_check.traces.etcd import checker as etcd
-from model_check.traces.ionian.checker import TraceChecker
-from model_check.traces.ionian.merge import merge
-from model_check.traces.monitor.rules import PROPERTIES
-from model_check.traces.validate import check_trace
 from tests.model_check.traces.falsified_traces import read_lines, write_lines
 from tests.model_check.traces.ionian_traces import (
     HEADER,

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.input_lines import InputError
-from model_check.traces.ionian.lines import Header
-from model_check.traces.ionian.members import Members
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces.ionian.lines import Header
+from ionian.model_check.traces.ionian.members import Members
 from tests.model_check.traces.ionian_traces import (
     ASKED,
     ELECTION,

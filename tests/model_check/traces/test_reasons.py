@@ -10,11 +10,11 @@ import pytest
 
 from ionian.cli import trace
 from ionian.cli.main import run
-from model_check.explore.rule_removal import experiments_for
-from model_check.traces.raft_rules import NAMED
-from spec.deployed_raft import DeployedRaft
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.raft import Raft
+from ionian.model_check.explore.rule_removal import experiments_for
+from ionian.model_check.traces.raft_rules import NAMED
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from tests.model_check.traces.ionian_traces import (
     ASKED,
     ELECTION,

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from model_check.traces.validate import check_trace
+from ionian.model_check.traces.validate import check_trace
 
 DATA = Path(__file__).parents[2] / "data"
 

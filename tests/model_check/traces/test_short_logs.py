@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from model_check.behaviour.input_lines import InputError
-from model_check.traces import short_logs
-from model_check.traces.validate import check_trace
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces import short_logs
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.etcd_by_hand import ByHand
 from tests.model_check.traces.falsified_traces import read_lines, write_lines
 from tests.model_check.traces.ionian_traces import (

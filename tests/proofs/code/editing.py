@@ -14,10 +14,10 @@ from types import FunctionType
 
 import pytest
 
-from conformance.code_proofs import subject_of
-from model_check.symbolic.code.sources import codes_in, digest_of
-from model_check.symbolic.proving.campaign import prove_all
-from model_check.symbolic.proving.obligations import Settings
+from ionian.conformance.code_proofs import subject_of
+from ionian.model_check.symbolic.code.sources import codes_in, digest_of
+from ionian.model_check.symbolic.proving.campaign import prove_all
+from ionian.model_check.symbolic.proving.obligations import Settings
 from tests.conformance.quoting import requoted
 
 

@@ -6,10 +6,10 @@ import logging
 
 import pytest
 
-from conformance.code_proofs import reproduction
-from model_check.symbolic.proving import prover
-from model_check.symbolic.proving.obligations import ANY_SIZE
-from tests.conformance.proof.editing import Edit, edited, prove_calls
+from ionian.conformance.code_proofs import reproduction
+from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
+from tests.proofs.code.editing import Edit, edited, prove_calls
 
 pytestmark = pytest.mark.slow
 MAJORITY = "len(voters) // 2 + 1"
@@ -131,7 +131,7 @@ def test_a_refutation_shows_a_small_cluster(nodes):
 
 
 def test_a_logged_count_is_not_taken_for_the_quorum(monkeypatch):
-    monkeypatch.setattr("impl.paxos.proposer.log", logging.getLogger("paxos"), raising=False)
+    monkeypatch.setattr("ionian.impl.paxos.proposer.log", logging.getLogger("paxos"), raising=False)
     done = "self.phase, self.chosen ="
     with edited(Edit("paxos.proposer", done, f"log.info('%d', len(self._promises)); {done}")):
         assert prove_calls("paxos", "proposer, Accepted", nodes=ANY_SIZE)

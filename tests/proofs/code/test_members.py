@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
-from conformance.raft.proof.members.obligations import SUFFIX
-from impl.raft.configurations import Configurations
 from ionian.cli.main import run
+from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
+from ionian.impl.raft.configurations import Configurations
+from ionian.proofs.code.raft.members.obligations import SUFFIX
 from ionian.report.code_proof import CodeProofResult
-from tests.conformance.proof.editing import Edit, edited, prove_calls
 from tests.conformance.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
 from tests.conformance.rule_mutants import BREAKING_RULES
 from tests.conformance.strain_mutants import LAX
+from tests.proofs.code.editing import Edit, edited, prove_calls
 
 
 def refuted(call):
@@ -131,7 +131,7 @@ def test_a_summary_takes_only_the_keywords_of_the_real_function():
     rarely = "has_members({}=commands) if self.current_term == 6 else has_members(commands)"
     assert outcome("commands").refuted
     (proved,) = outcome("batch").proved
-    assert "impl.raft.members:has_members" in proved.executed, "a new name repeats the proof"
+    assert "ionian.impl.raft.members:has_members" in proved.executed, "a new name repeats the proof"
 
 
 @pytest.mark.long

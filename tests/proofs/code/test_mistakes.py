@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 import pytest
 
-from conformance.code_proofs import repeat, reproduction
+from ionian.conformance.code_proofs import repeat, reproduction
 from ionian.report.code_proof import CodeProofResult
-from tests.conformance.proof.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, edited, prove_calls
 
 
 @dataclass(frozen=True)

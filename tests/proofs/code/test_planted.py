@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from conformance.code_proofs import PROVABLE, subject_of
+from ionian.conformance.code_proofs import PROVABLE, subject_of
 from ionian.report.code_proof import CodeProofResult
 from tests.conformance.mutants import everyone
-from tests.conformance.proof.editing import prove_calls
 from tests.conformance.reported_mutants import BELIEFS_AND_TIMERS
+from tests.proofs.code.editing import prove_calls
 
 IN_RAFT = {
     "AppendEntries, leading": [

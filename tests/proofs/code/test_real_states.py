@@ -6,12 +6,12 @@ from dataclasses import replace
 
 import pytest
 
-from conformance.campaign import IMPLEMENTATIONS
-from conformance.judging.sampling import FAILED, HELD, Sampler
-from conformance.raft.proof.invariant import INVARIANT
 from ionian.cli.main import run
-from model_check.symbolic.values.signals import Claim
-from tests.conformance.proof.editing import Edit, edited
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.judges.sampling import FAILED, HELD, Sampler
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.proofs.code.raft.invariant import INVARIANT
+from tests.proofs.code.editing import Edit, edited
 
 # The invariant of Raft reads the fields of a plain storage, so a lax run does not evaluate it.
 RUNS = {**IMPLEMENTATIONS, "raft": replace(IMPLEMENTATIONS["raft"], has_lax_callers=False)}

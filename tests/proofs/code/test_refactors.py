@@ -12,15 +12,15 @@ from pathlib import Path
 
 import pytest
 
-from conformance.code_proofs import PROVABLE, subject_of
-from conformance.paxos.proof import invariant as of_paxos
-from conformance.raft.proof import invariant as of_raft
-from conformance.raft.proof import judge, reads, writes
 from ionian import prove_impl
+from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.proofs import shipped_proof
+from ionian.proofs.code.paxos import invariant as of_paxos
+from ionian.proofs.code.raft import invariant as of_raft
+from ionian.proofs.code.raft import judge, reads, writes
 from ionian.report.code_proof import CodeProofResult
-from model_check.symbolic.values.signals import Claim
-from proofs import shipped_proof
-from tests.conformance.proof.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, edited, prove_calls
 
 ROOT = Path(__file__).parents[3]
 ELECTIONS = [
@@ -157,7 +157,7 @@ def test_ordinary_edits_keep_the_proof(tmp_path):
     )
     calls = "start", "tick, leading", "advance, leading", "report_snapshot, leading"
     script = f"""if True:
-        from tests.conformance.proof.editing import prove_calls
+        from tests.proofs.code.editing import prove_calls
         proof = prove_calls("raft", *{calls}, nodes=2)
         assert proof, (proof.refuted, [*proof.doubts])
         assert "{tmp_path}" in __import__("impl").__file__"""
@@ -244,7 +244,7 @@ def _copy_with(folder, *edits):
 @pytest.mark.long
 def test_the_manual_adds_a_field(tmp_path):
     (clause,) = re.findall(
-        r"```python\n(.*?)```", (ROOT / "proofs/code.md").read_text(), flags=re.DOTALL
+        r"```python\n(.*?)```", (ROOT / "proofs/code/README.md").read_text(), flags=re.DOTALL
     )
     won = "    node.take_role(LEADER, node.id)\n"
     _copy_with(
@@ -265,12 +265,12 @@ def test_the_manual_adds_a_field(tmp_path):
     _copy_with(
         tmp_path,
         (
-            "conformance/raft/proof/fields.py",
+            "proofs/code/raft/fields.py",
             '"timeout": NUMBER,',
             '"timeout": NUMBER, "elections_won": NUMBER,',
         ),
         (
-            "conformance/raft/proof/invariant.py",
+            "proofs/code/raft/invariant.py",
             "BUILT = (",
             textwrap.dedent(clause) + "\n\nBUILT = (",
         ),
@@ -286,9 +286,7 @@ def test_a_renamed_class_leaves_the_proof_open_and_the_runs_right(tmp_path):
     )
     ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
     assert ended.returncode == 3
-    assert re.match(
-        r"conformance/raft/proof/\w+.py:\d+: the proof raises ImportError", ended.stdout
-    )
+    assert re.match(r"proofs/code/raft/\w+.py:\d+: the proof raises ImportError", ended.stdout)
     ended = _ionian(tmp_path, "refine", "impl", "raft", "--seed", "3")
     assert ended.returncode == 0
     assert "cannot import name 'Flow'" in " ".join(ended.stdout.split())

@@ -13,21 +13,21 @@ from functools import partial
 
 import pytest
 
-import impl.raft
-from conformance.proof_page import PAGE, PAXOS, RAFT, renewed
-from conformance.raft.proof.scope import SCOPE as FIXED
-from conformance.raft.proof.scope import is_covered, is_excluded
-from impl.paxos import Acceptor, AcceptorState, Nack
-from impl.raft import Config, Raft, Ready
+import ionian.impl.raft
 from ionian import Replica
 from ionian.cli.main import run
-from model_check.symbolic.proving.scope import interface_of
-from tests.conformance.proof.editing import Edit, edited, prove_calls
+from ionian.generate.proof_scopes import PAGE, PAXOS, RAFT, renewed
+from ionian.impl.paxos import Acceptor, AcceptorState, Nack
+from ionian.impl.raft import Config, Raft, Ready
+from ionian.model_check.symbolic.proving.scope import interface_of
+from ionian.proofs.code.raft.scope import SCOPE as FIXED
+from ionian.proofs.code.raft.scope import is_covered, is_excluded
+from tests.proofs.code.editing import Edit, edited, prove_calls
 
 
 def test_the_manual_has_the_scopes():
     page = PAGE.read_text()
-    assert renewed(page) == page, "run `python -m conformance.proof_page`"
+    assert renewed(page) == page, "run `python -m ionian.generate.proof_scopes`"
 
 
 @pytest.mark.parametrize("scope", [RAFT, FIXED, PAXOS], ids=["raft", "fixed", "paxos"])
@@ -58,13 +58,13 @@ _LARGER = dataclasses.make_dataclass("Ready", [("discard", int, 0)], bases=(Read
         (Raft, "tick", _new, "Raft.tick(force)"),
         (Raft, "members", property(_new, _new), "Raft.members="),
         (Ready, "__bool__", _new, "Ready.__bool__"),
-        (impl.raft, "reset", _new, "reset"),
-        (impl.raft, "reset", partial(_new), "reset"),
+        (ionian.impl.raft, "reset", _new, "reset"),
+        (ionian.impl.raft, "reset", partial(_new), "reset"),
         (Raft, "read", _wider, "Raft.read(target:int|None)"),
         (Raft, "read", _wider, "Raft.read(key:_KEY)"),
         (Raft, "read", _wider, "Raft.read(rest:int|str|None)"),
-        (impl.raft, "Config", _PASSED, "Config.solo"),
-        (impl.raft, "Ready", _LARGER, "Ready.discard"),
+        (ionian.impl.raft, "Config", _PASSED, "Config.solo"),
+        (ionian.impl.raft, "Ready", _LARGER, "Ready.discard"),
     ],
 )
 def test_a_new_part_of_the_interface_is_unknown(owner, name, value, part, monkeypatch):
@@ -76,7 +76,7 @@ def test_an_unknown_part_leaves_the_proof_open():
     with edited(Edit("paxos.proposer", "def tick(self)", "def tick(self, *more)")):
         (doubt,) = prove_calls("paxos", "interface").doubts
     assert doubt.reason == "`Proposer.tick(more)` is public, but neither proved nor excluded"
-    assert "conformance/paxos/proof/scope.py" in doubt.advice
+    assert "proofs/code/paxos/scope.py" in doubt.advice
 
 
 @pytest.mark.slow
@@ -105,7 +105,7 @@ def test_a_new_type_of_an_option_leaves_the_proof_open(monkeypatch):
 
 @pytest.mark.slow
 def test_a_message_of_a_class_that_no_obligation_receives_is_refuted(monkeypatch):
-    monkeypatch.setattr("impl.paxos.acceptor.Nack", type("Final", (Nack,), {}))
+    monkeypatch.setattr("ionian.impl.paxos.acceptor.Nack", type("Final", (Nack,), {}))
     proof = prove_calls("paxos", "acceptor, Prepare", nodes=1)
     assert "declared classes" in proof.refuted.counterexample.claim.sentence
 
@@ -123,7 +123,7 @@ def test_to_print_a_node_is_a_call(monkeypatch):
 
 @pytest.mark.slow
 def test_two_ballots_must_not_share_their_set_of_voters(monkeypatch):
-    monkeypatch.setattr("impl.paxos.learner.NOBODY", set(), raising=False)
+    monkeypatch.setattr("ionian.impl.paxos.learner.NOBODY", set(), raising=False)
     with edited(Edit("paxos.learner", "(value, voters | {message.sender})", "(value, NOBODY)")):
         (doubt,) = prove_calls("paxos", "learner, Accepted", nodes=2).doubts
     assert doubt.reason == "Learner._votes holds a container that belongs to others"

@@ -8,15 +8,15 @@ from dataclasses import replace
 import pytest
 import z3
 
-from conformance.multi_paxos.scenarios import RUNS
 from ionian import Scope, check
 from ionian.cli.main import run
-from model_check.prove.ledger import read_ledger, redundant, users_of
-from model_check.prove.obligations import Obligation, Query, obligations_of
-from model_check.prove.prover import Limits, Prover
-from proofs.multi_paxos import MultiPaxosProof
-from proofs.second_solver import opinions
-from spec.multi_paxos import MultiPaxos
+from ionian.conformance.multi_paxos.scenarios import RUNS
+from ionian.generate.second_solver import opinions
+from ionian.model_check.prove.ledger import read_ledger, redundant, users_of
+from ionian.model_check.prove.obligations import Obligation, Query, obligations_of
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 LEMMAS = [p.name for p in MultiPaxosProof.ir.properties if p.topic]
 OPEN_WITHOUT = {

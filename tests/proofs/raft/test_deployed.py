@@ -8,23 +8,23 @@ from types import FunctionType
 import pytest
 import z3
 
-from model_check.explore.cross_check import Claim, cross_check
-from model_check.prove.arithmetic import arithmetic_of
-from model_check.prove.ledger import read_ledger
-from model_check.prove.obligations import Obligation, obligations_of, untouched
-from model_check.prove.proof import prove
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.switched_off import left_off, provable_part
-from proofs import find_proof
-from proofs.any_raft import AnyRaftProof
-from proofs.deployed.drift import lease_ends_first
-from proofs.deployed_raft import DeployedRaftProof
-from proofs.raft import RaftProof
-from spec.any_raft import AnyRaft
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope
-from spec.replicated_log import Index
-from tests.spec.deployed_play import A, B, C, D, Play, X
+from ionian.model_check.explore.cross_check import Claim, cross_check
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.ledger import read_ledger
+from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.switched_off import left_off, provable_part
+from ionian.proofs import find_proof
+from ionian.proofs.raft.any_raft.proof import AnyRaftProof
+from ionian.proofs.raft.deployed.drift import lease_ends_first
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+from ionian.proofs.raft.proof import RaftProof
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import Scope
+from ionian.spec.raft_family.any_raft import AnyRaft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from tests.spec.raft_family.deployed_play import A, B, C, D, Play, X
 
 pytestmark = pytest.mark.slow  # to read the proofs takes seconds
 

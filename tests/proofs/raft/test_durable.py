@@ -6,19 +6,19 @@ from types import FunctionType
 import pytest
 import z3
 
-from model_check.prove.ledger import read_ledger, redundant
-from model_check.prove.obligations import Obligation, obligations_of, untouched
-from model_check.prove.proof import prove
-from model_check.prove.prover import Limits, Prover
-from model_check.prove.selection import Selection
-from proofs import find_proof
-from proofs.deployed.drift import timers_keep_their_bounds
-from proofs.durable_raft import DurableRaftProof
-from spec.durable_raft import DurableRaft
-from spec.language import ir
-from spec.language.errors import ForbiddenByRule
-from spec.raft import Node
-from tests.spec.durable_play import PREVENTED, Play
+from ionian.model_check.prove.ledger import read_ledger, redundant
+from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched
+from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.selection import Selection
+from ionian.proofs import find_proof
+from ionian.proofs.raft.deployed.drift import timers_keep_their_bounds
+from ionian.proofs.raft.durable.proof import DurableRaftProof
+from ionian.spec.language import ir
+from ionian.spec.language.errors import ForbiddenByRule
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.durable_raft import DurableRaft
+from tests.spec.raft_family.durable_play import PREVENTED, Play
 
 pytestmark = pytest.mark.slow  # to read the proof takes seconds
 FACTS = [p for p in DurableRaftProof.ir.properties if p.topic == "for the code"]

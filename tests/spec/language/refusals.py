@@ -11,13 +11,13 @@ from types import ModuleType
 
 import pytest
 
-from spec.language import SpecError
+from ionian.spec.language import SpecError
 
 DECLARATIONS = '''from __future__ import annotations
 
 import enum
 
-from spec.language import *
+from ionian.spec.language import *
 
 
 class Node(Sort):

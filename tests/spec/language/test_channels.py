@@ -11,10 +11,10 @@ import pytest
 
 from ionian import Scope, ScopeError, SpecError, check
 from ionian.cli.main import run
-from model_check.prove.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.needs_scope import refuse_what_needs_a_scope
 
 LINK = """
-from spec.language import *
+from ionian.spec.language import *
 class Node(Sort):
     "A node."
 class Number(Ordered, zero=True):
@@ -129,7 +129,7 @@ def test_the_command_sets_a_constant_and_shows_the_messages(tmp_path, capsys, k)
 
 
 RING = """
-from spec.language import *
+from ionian.spec.language import *
 class Node(Ordered):
     "A node."
 class Ring(Protocol):

@@ -2,12 +2,12 @@
 
 import pytest
 
-from model_check.explore.check import check
-from spec.language import Scope, ScopeError
+from ionian.model_check.explore.check import check
+from ionian.spec.language import Scope, ScopeError
 
 LAMP = '''from __future__ import annotations
 
-from spec.language import *
+from ionian.spec.language import *
 
 
 class Lamp(Protocol):

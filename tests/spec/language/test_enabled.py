@@ -14,8 +14,8 @@ from agreement import agree_folded
 from differential import random_state
 
 from ionian import Scope, State, check
-from model_check.behaviour.run import Run
-from spec.language.errors import LeavesScope
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.language.errors import LeavesScope
 
 SPEC = """
 from ionian import *

@@ -19,14 +19,14 @@ from agreement import agree_folded
 from differential import random_state, uncompiled
 
 from ionian import SpecError, check
-from model_check.bounded.circuit import Solver
-from model_check.bounded.steps import Encoder
+from ionian.model_check.bounded.circuit import Solver
+from ionian.model_check.bounded.steps import Encoder
 from tests.model_check.tlc import JAR, judge
 
 SPEC = """
 from __future__ import annotations
 import enum
-from spec.language import *
+from ionian.spec.language import *
 QUORUM = 2
 class Node(Sort): ...
 class Num(Ordered, zero=True): ...

@@ -12,11 +12,11 @@ import sys
 import pytest
 
 from ionian import Map, Scope, ScopeError, SpecError, check, prove
-from model_check.behaviour.redefined import redefinitions
-from model_check.bounded.bmc import bmc
-from model_check.explore.spec_digest import spec_digest
-from model_check.tla import export
-from spec.language.protocol import refresh
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.model_check.tla import export
+from ionian.spec.language.protocol import refresh
 
 FLOOD = """
 import enum
@@ -131,8 +131,8 @@ def test_the_digest_is_the_same_in_every_process(load_spec):
     """A saved search rests on it, and Python orders a set of enumerations by random hashes."""
     spec = load_spec(FLOOD)
     program = (
-        "import sys, pathlib; from model_check.behaviour.spec_modules import import_file;"
-        "from model_check.explore.spec_digest import spec_digest;"
+        "import sys, pathlib; from ionian.model_check.shared.loading.spec_modules import import_file;"
+        "from ionian.model_check.explore.spec_digest import spec_digest;"
         "print(spec_digest(import_file(pathlib.Path(sys.argv[1])).Flood.ir))"
     )
     for seed in ("1", "2"):

@@ -9,9 +9,9 @@ import textwrap
 import pytest
 
 from ionian import Scope, SpecError, check, simulate
-from model_check.bounded.bmc import bmc
-from spec.language import ir, parser, source
-from spec.language.live import functions, members, reading
+from ionian.model_check.bounded.bmc import bmc
+from ionian.spec.language import ir, parser, source
+from ionian.spec.language.live import functions, members, reading
 
 LOCK = """
 import abc, dataclasses, enum, functools, typing

@@ -4,10 +4,10 @@ import textwrap
 
 import pytest
 
-from model_check.bounded.bmc import bmc
-from model_check.explore.check import check
-from model_check.explore.contract import Options
-from spec.language import SpecError
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options
+from ionian.spec.language import SpecError
 from tests.model_check.explore.native.differential import compare
 
 SPEC = """

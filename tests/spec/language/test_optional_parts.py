@@ -5,10 +5,10 @@ import pytest
 from ionian import check
 from ionian.cli.protocols import build
 from ionian.explorer.address import read_address
-from model_check.behaviour.specs import find_protocol
-from model_check.explore.ladder import Ladder
-from spec.language import Scope, ScopeError, SpecError
-from spec.multi_paxos import MultiPaxos
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Scope, ScopeError, SpecError
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 SMALL = Scope(acceptor=1, ballot=2, slot=1, value=1)
 
@@ -17,7 +17,7 @@ SMALL = Scope(acceptor=1, ballot=2, slot=1, value=1)
 def subclass(tmp_path):
     def make(line):
         file = tmp_path / "mine.py"
-        imports = "from spec.language import *\nfrom spec.multi_paxos import MultiPaxos\n"
+        imports = "from ionian.spec.language import *\nfrom ionian.spec.paxos_family.multi_paxos import MultiPaxos\n"
         file.write_text(f"{imports}class Mine(MultiPaxos):\n    {line}\n")
         return find_protocol(str(file))
 
@@ -73,7 +73,7 @@ def test_its_name_is_free_in_a_subclass(subclass):
 
 
 ENTANGLED = """
-from spec.language import *
+from ionian.spec.language import *
 
 class Base(Protocol):
     optional_parts = (Scope(again=1),)

@@ -8,13 +8,13 @@ from types import ModuleType
 
 import pytest
 
-from spec.consensus import Consensus, Value
-from spec.language import NotEnabled, Protocol, Scope, ScopeError, SpecError, Step, ir
-from spec.language.protocol import sort_option
-from spec.language.values import Undefined
-from spec.paxos import Paxos, Proposal
-from spec.quorums import explicit
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Consensus, Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.language import NotEnabled, Protocol, Scope, ScopeError, SpecError, Step, ir
+from ionian.spec.language.protocol import sort_option
+from ionian.spec.language.values import Undefined
+from ionian.spec.paxos import Paxos, Proposal
+from ionian.spec.quorums import explicit
 
 SCOPE = Scope(acceptor=3, ballot=2, value=2)
 
@@ -136,8 +136,8 @@ def test_a_scope_for_another_protocol(scope: Scope, message: str) -> None:
 
 VARIANT = '''"""Paxos with one rule changed, one more, and an action of its own."""
 
-from spec.language import Set, action, require, witness
-from spec.paxos import Acceptor, Ballot, Paxos, Prepare
+from ionian.spec.language import Set, action, require, witness
+from ionian.spec.paxos import Acceptor, Ballot, Paxos, Prepare
 
 
 class Careless(Paxos, variant=True):
@@ -167,7 +167,7 @@ def test_a_variant_replaces_actions_and_adds_guards(load_spec: Callable[[str], M
     assert careless.ir.action("phase_2b") == Paxos.ir.action("phase_2b")
 
 
-COUNTDOWN = '''from spec.language import Ordered, Protocol, action
+COUNTDOWN = '''from ionian.spec.language import Ordered, Protocol, action
 
 
 class Left(Ordered):
@@ -252,7 +252,7 @@ def test_the_values_of_a_state() -> None:
 COUNTER = '''
 from __future__ import annotations
 
-from spec.language import Ordered, Protocol, Scope, Sort, action, invariant
+from ionian.spec.language import Ordered, Protocol, Scope, Sort, action, invariant
 
 
 class Count(Ordered):
@@ -312,7 +312,7 @@ def test_a_sort_that_only_a_property_mentions_belongs_to_the_scope(
 POST = '''
 from __future__ import annotations
 
-from spec.language import Map, Protocol, Scope, Set, Sort, action, record, require
+from ionian.spec.language import Map, Protocol, Scope, Set, Sort, action, record, require
 
 
 class Node(Sort):

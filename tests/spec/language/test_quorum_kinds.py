@@ -4,9 +4,9 @@ import pytest
 
 from ionian import Scope, ScopeError, SpecError, check, prove
 from ionian.cli.main import run
-from model_check.bounded.bmc import bmc
-from model_check.explore.contract import Options
-from spec.quorums import weighted
+from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.explore.contract import Options
+from ionian.spec.quorums import weighted
 from tests.model_check.explore.native.differential import compare
 
 SPEC = """

@@ -9,9 +9,9 @@ from types import ModuleType
 
 import pytest
 
-import spec.consensus
-from spec.language import SpecError
-from spec.language.errors import short_path
+import ionian.spec.abstract.consensus
+from ionian.spec.language import SpecError
+from ionian.spec.language.errors import short_path
 from tests.spec.language.refusals import ABSTRACT, BARE, DECLARATIONS, EXAMPLE, refusal
 
 # Members of `Example`, indented by the test.
@@ -461,7 +461,7 @@ def test_a_file_of_ionian_is_named_as_in_the_repository(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert short_path(spec.consensus.__file__) == "spec/consensus.py"
+    assert short_path(ionian.spec.abstract.consensus.__file__) == "spec/abstract/consensus.py"
     assert short_path("/no/folder/of/ours.py") == "/no/folder/of/ours.py"
 
 

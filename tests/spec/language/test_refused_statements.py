@@ -8,7 +8,7 @@ from types import ModuleType
 
 import pytest
 
-from spec.language import SpecError
+from ionian.spec.language import SpecError
 from tests.spec.language.refusals import BARE, DECLARATIONS, EXAMPLE, refusal
 
 LEADER = "`self.leader` may be None, but a value of type Node is needed here; first check that `self.leader is not None`"

@@ -2,13 +2,13 @@
 
 import pytest
 
-from model_check.behaviour.redefined import replaced_methods
-from model_check.behaviour.refusal import refusal
-from model_check.explore.check import check
-from model_check.explore.contract import Options
-from model_check.explore.refine import refine
-from model_check.progress.checking import check_progress
-from spec.language import SpecError, Step
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.refine import refine
+from ionian.model_check.progress.checking import check_progress
+from ionian.model_check.shared.explaining.refusal import refusal
+from ionian.model_check.shared.verdicts.redefined import replaced_methods
+from ionian.spec.language import SpecError, Step
 from tests.model_check.explore.native.differential import compare
 
 BASE = """
@@ -172,7 +172,7 @@ def test_a_pair_of_conditions(body, verdict, load_spec):
 
 
 MAPPED = """
-from spec.paxos import *
+from ionian.spec.paxos import *
 
 class Other(Paxos, variant=True):
     default_scope = Scope(acceptor=2, ballot=1, value=1)

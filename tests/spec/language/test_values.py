@@ -10,7 +10,7 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Ordered,
     Position,
@@ -26,11 +26,11 @@ from spec.language import (
     record,
     require,
 )
-from spec.language.context import Context, activate
-from spec.language.edge.running import misfit
-from spec.language.errors import NotEnabled
-from spec.language.values import Undefined, elements, in_force, rule_id, show, sort_key
-from spec.quorums import majorities
+from ionian.spec.language.context import Context, activate
+from ionian.spec.language.edge.running import misfit
+from ionian.spec.language.errors import NotEnabled
+from ionian.spec.language.values import Undefined, elements, in_force, rule_id, show, sort_key
+from ionian.spec.quorums import majorities
 
 LENGTH = 4
 

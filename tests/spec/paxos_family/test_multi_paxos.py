@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from ionian import check
-from model_check.explore.ladder import Ladder
-from spec.consensus_log import ConsensusLog
-from spec.language import Protocol, Scope
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
+from ionian.model_check.explore.ladder import Ladder
+from ionian.spec.abstract.consensus_log import ConsensusLog
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 TWO_SLOTS = Scope(acceptor=2, ballot=2, slot=2, value=1)
 ONE_SLOT = Scope(acceptor=3, ballot=2, slot=1, value=2)

@@ -1,9 +1,9 @@
 """Plays scripted runs of DeployedRaft, a few steps at a time."""
 
-from model_check.behaviour.run import Run
-from spec.language import Scope
-from spec.raft import Node
-from spec.replicated_log import Index, Term, Value
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Index, Term, Value
+from ionian.spec.language import Scope
+from ionian.spec.raft import Node
 
 A, B, C, D = map(Node, range(4))
 X = Value(0)

@@ -1,10 +1,10 @@
 """Plays scripted runs of DurableRaft: for a rule, one that it prevents."""
 
-from spec.durable_raft import Echo, Moment, Probe, Round
-from spec.language import Scope, Set, State, Step
-from spec.quorums import weighted
-from spec.raft import Node
-from spec.replicated_log import Index, Value
+from ionian.spec.abstract.replicated_log import Index, Value
+from ionian.spec.language import Scope, Set, State, Step
+from ionian.spec.quorums import weighted
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.durable_raft import Echo, Moment, Probe, Round
 
 A, B, C = map(Node, range(3))
 NONE, ONE, TWO = map(Index, range(3))

@@ -7,12 +7,21 @@ from __future__ import annotations
 import itertools
 from typing import Any
 
-from model_check.behaviour.run import Run
-from model_check.behaviour.trace import Origin, Trace
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.etcd_raft.records import ConfigAt, Kind, KnownCommit, Message, Node, Reached, Slot, Write
-from spec.language import Scope, Set, State, Step
-from spec.replicated_log import Index
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import Scope, Set, State, Step
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
+from ionian.spec.raft_family.etcd_raft.records import (
+    ConfigAt,
+    Kind,
+    KnownCommit,
+    Message,
+    Node,
+    Reached,
+    Slot,
+    Write,
+)
 from tests.model_check.violations import violations
 
 DEEP = Scope(node=3, term=4, index=4, slot=2)

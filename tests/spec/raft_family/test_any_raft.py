@@ -9,12 +9,12 @@ from inspect import signature
 
 import pytest
 
-from model_check.behaviour.run import Run
-from model_check.explore.check import check
-from spec.any_raft import AnyRaft
-from spec.language import Scope, Window, action, require
-from spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
-from spec.replicated_log import Entry, Index, Term, Value
+from ionian.model_check.explore.check import check
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
+from ionian.spec.language import Scope, Window, action, require
+from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
+from ionian.spec.raft_family.any_raft import AnyRaft
 from tests.model_check.violations import violations
 
 A, B, C = map(Node, range(3))

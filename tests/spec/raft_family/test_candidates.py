@@ -3,9 +3,9 @@
 import pytest
 
 from ionian import check
-from spec.candidates import Candidates, is_named
-from spec.language import Scope
-from spec.raft import Node
+from ionian.spec.language import Scope
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.candidates import Candidates, is_named
 
 
 class OnlyOpenChanges(Candidates):

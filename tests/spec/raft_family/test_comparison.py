@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import Scope, assert_holds, check
-from spec.comparison import Comparison
+from ionian.spec.raft_family.comparison import Comparison
 
 RULES = {
     "every-member-has-the-version": ("no_member_is_left_behind", 1),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from model_check.explore.check import check
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, ir
-from spec.raft import Raft
+from ionian.model_check.explore.check import check
+from ionian.spec.language import Scope, ir
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.figure_8 import TWO_LEADERS_AND_THE_FIRST_AGAIN, follow
 
 THREE = Scope(node=3, term=2, index=1, value=1)

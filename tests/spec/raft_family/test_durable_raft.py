@@ -2,16 +2,16 @@
 
 import pytest
 
-from model_check.behaviour.lanes import diagram
-from model_check.behaviour.trace import Origin, Trace, first_wrong_step
-from model_check.explore.check import check
-from model_check.explore.rule_removal import EXPERIMENTS, run_experiment
-from spec.deployed_raft import DeployedRaft
-from spec.durable_raft import DurableRaft, Moment, Round
-from spec.language import Scope, Set
-from spec.language.errors import ForbiddenByRule, NotEnabled
-from spec.replicated_log import Value
-from tests.spec.durable_play import (
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.spec.abstract.replicated_log import Value
+from ionian.spec.language import Scope, Set
+from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
+from tests.spec.raft_family.durable_play import (
     ONE,
     PREVENTED,
     TWO,
@@ -186,7 +186,7 @@ def test_a_joint_change_completes_and_the_new_voter_goes_on_alone():
 
 @pytest.mark.parametrize("candidate", [A, C], ids=["removed", "learner"])
 def test_a_node_without_a_vote_may_stand_but_does_not_count_itself(candidate):
-    """`spec/candidates.py` shows that progress needs such candidates."""
+    """`spec/raft_family/candidates.py` shows that progress needs such candidates."""
     play = Play(DurableRaft, members=True)
     play.take("bootstrap", Set({A, B}))
     play.replicate(A, B, 1, A, B)

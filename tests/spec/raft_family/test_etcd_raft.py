@@ -1,4 +1,4 @@
-"""`spec/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
+"""`spec/raft_family/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
 its majorities mean.
 
 What each rule prevents stands in `test_etcd_raft_rules.py`.
@@ -15,11 +15,11 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from etcd_play import BOUNDS, STAGED, Play, restore, snapshot, snapshot_under_way
 
-from model_check.explore.check import check
-from spec.etcd_raft.protocol import EtcdRaft
-from spec.etcd_raft.records import Kind, Node
-from spec.language import Scope, is_majority
-from spec.replicated_log import Index
+from ionian.model_check.explore.check import check
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import Scope, is_majority
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
+from ionian.spec.raft_family.etcd_raft.records import Kind, Node
 
 WITNESSES = [p.name for p in EtcdRaft.ir.of_kind("witness")]
 PLAYS: dict[str, Callable[[], Play]] = {}

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from spec.consensus import Consensus
-from spec.language import Protocol, Scope
-from spec.paxos import Paxos
-from spec.quorums import explicit, weighted
-from spec.voting import Voting
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.quorums import explicit, weighted
 
 SMALL = Scope(acceptor=3, ballot=2, value=2)
 TINY = Scope(acceptor=2, ballot=2, value=2)

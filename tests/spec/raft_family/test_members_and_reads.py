@@ -4,13 +4,13 @@ recorded run.
 
 import pytest
 
-from model_check.behaviour import itf
-from model_check.explore.check import check
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, ScopeError
-from spec.quorums import weighted
-from spec.replicated_log import Index
-from tests.spec.deployed_play import A, B, C, D, Play, X
+from ionian.model_check.explore.check import check
+from ionian.model_check.shared.running import itf
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.language import Scope, ScopeError
+from ionian.spec.quorums import weighted
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from tests.spec.raft_family.deployed_play import A, B, C, D, Play, X
 
 
 @pytest.fixture

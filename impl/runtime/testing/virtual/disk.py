@@ -10,7 +10,7 @@ from itertools import count
 from pathlib import Path
 from random import Random
 
-from impl.runtime.system.files import Files
+from ionian.impl.runtime.system.files import Files
 
 
 @dataclass(frozen=True, slots=True)

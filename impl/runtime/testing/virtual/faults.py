@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from itertools import product
 from random import Random
 
-from impl.runtime.errors import DiskError, Diverged, Outdated
-from impl.runtime.testing.virtual.life import World
-from impl.runtime.testing.virtual.network import FAST
-from impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.errors import DiskError, Diverged, Outdated
+from ionian.impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.testing.virtual.network import FAST
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
 
 AT_ONCE = ("crash", "pause", "partition", "hung-disk")
 """They make a node useless from their first moment on."""

@@ -1,16 +1,16 @@
-"""An episode in which all but a quorum stays broken. The judge of `impl/progress` is its client."""
+"""An episode in which all but a quorum stays broken. The judge of `impl/progress_judge` is its client."""
 
 from __future__ import annotations
 
 from random import Random
 
-from impl.progress.judge import Judge
-from impl.progress.operator import Operator
-from impl.progress.promise import Outage, draw_outage
-from impl.runtime.testing.virtual.life import World
-from impl.runtime.testing.virtual.load import Load
-from impl.runtime.testing.virtual.nodes import Node, Nodes
-from impl.runtime.testing.virtual.subject import Replicas
+from ionian.impl.progress_judge.judge import Judge
+from ionian.impl.progress_judge.operator import Operator
+from ionian.impl.progress_judge.promise import Outage, draw_outage
+from ionian.impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.subject import Replicas
 
 _BOUND = 30.0
 """Seconds for each operation."""

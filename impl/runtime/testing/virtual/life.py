@@ -13,12 +13,12 @@ from functools import partial
 from random import Random
 from typing import TypeVar
 
-from impl.runtime.system.present import PRESENT, System, system
-from impl.runtime.system.threads import Done, Worker
-from impl.runtime.tasks import logger
-from impl.runtime.testing.virtual.disk import Disk, VirtualFiles
-from impl.runtime.testing.virtual.loop import GATE, Gate, VirtualLoop
-from impl.runtime.testing.virtual.network import Network, VirtualSockets
+from ionian.impl.runtime.system.present import PRESENT, System, system
+from ionian.impl.runtime.system.threads import Done, Worker
+from ionian.impl.runtime.tasks import logger
+from ionian.impl.runtime.testing.virtual.disk import Disk, VirtualFiles
+from ionian.impl.runtime.testing.virtual.loop import GATE, Gate, VirtualLoop
+from ionian.impl.runtime.testing.virtual.network import Network, VirtualSockets
 
 T = TypeVar("T")
 

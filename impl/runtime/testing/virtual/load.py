@@ -8,13 +8,13 @@ from contextlib import suppress
 from itertools import count
 from random import Random
 
-from impl.runtime.client.client import Client
-from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError
-from impl.runtime.testing.virtual.life import Computer, Life, World
-from impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
-from impl.simulation.history import Operation
-from impl.simulation.machines import Value
-from impl.simulation.workload import READS, Requests, Workload
+from ionian.impl.runtime.client.client import Client
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError
+from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
+from ionian.impl.simulation.history import Operation
+from ionian.impl.simulation.machines import Value
+from ionian.impl.simulation.workload import READS, Requests, Workload
 
 _THINK = 0.4
 """The mean time between a client's operations, in seconds."""

@@ -8,8 +8,8 @@ from contextvars import Context
 from ssl import SSLContext
 from typing import Any
 
-from impl.runtime.system.sockets import Accepted, Server, Sockets
-from impl.runtime.testing.virtual.loop import VirtualLoop
+from ionian.impl.runtime.system.sockets import Accepted, Server, Sockets
+from ionian.impl.runtime.testing.virtual.loop import VirtualLoop
 
 FAST = 1e8
 _PACKET = 8 << 10

@@ -8,11 +8,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeVar
 
-from impl.runtime.errors import ReplicaError, described
-from impl.runtime.replica.replica import Replica
-from impl.runtime.replica.settings import Options
-from impl.runtime.testing.virtual.life import Computer, Life, World
-from impl.runtime.testing.virtual.store import VirtualStore
+from ionian.impl.runtime.errors import ReplicaError, described
+from ionian.impl.runtime.replica.replica import Replica
+from ionian.impl.runtime.replica.settings import Options
+from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 T = TypeVar("T")
 

@@ -13,21 +13,21 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from impl.progress import judge
-from impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
-from impl.runtime.replica.replica import Replica
-from impl.runtime.replica.settings import Options
-from impl.runtime.roster import Lease
-from impl.runtime.testing.real_run import Outcome
-from impl.runtime.testing.virtual import lasting
-from impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
-from impl.runtime.testing.virtual.life import World
-from impl.runtime.testing.virtual.load import Load
-from impl.runtime.testing.virtual.loop import Stuck
-from impl.runtime.testing.virtual.nodes import Node, Nodes
-from impl.runtime.testing.virtual.objects import episodes
-from impl.runtime.testing.virtual.service import BOUND, Service
-from impl.runtime.testing.virtual.store import Passenger, VirtualStore
+from ionian.impl.progress_judge import judge
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
+from ionian.impl.runtime.replica.replica import Replica
+from ionian.impl.runtime.replica.settings import Options
+from ionian.impl.runtime.roster import Lease
+from ionian.impl.runtime.testing.real_run import Outcome
+from ionian.impl.runtime.testing.virtual import lasting
+from ionian.impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
+from ionian.impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.loop import Stuck
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.objects import episodes
+from ionian.impl.runtime.testing.virtual.service import BOUND, Service
+from ionian.impl.runtime.testing.virtual.store import Passenger, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")
 KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting", *episodes.OF_OBJECTS)

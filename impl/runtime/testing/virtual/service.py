@@ -1,4 +1,4 @@
-"""What the judge of `impl/progress` is asked during faults of disks, processes and bandwidth.
+"""What the judge of `impl/progress_judge` is asked during faults of disks, processes and bandwidth.
 
 No `Outage` describes such faults, so the caller names the nodes that are well.
 """
@@ -9,12 +9,12 @@ import asyncio
 from collections.abc import Awaitable, Sequence
 from random import Random
 
-from impl.progress.judge import Judge
-from impl.runtime.testing.virtual.life import World
-from impl.runtime.testing.virtual.load import Load
-from impl.runtime.testing.virtual.network import FAST
-from impl.runtime.testing.virtual.nodes import Node, Nodes
-from impl.runtime.testing.virtual.subject import Replicas
+from ionian.impl.progress_judge.judge import Judge
+from ionian.impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.network import FAST
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.subject import Replicas
 
 BOUND = 20.0
 """Seconds for an operation on fast links. The election timeout is 1 s."""

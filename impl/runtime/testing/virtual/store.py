@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Protocol
 
-from impl.runtime.testing.member import Store
-from impl.simulation.machines import Value
+from ionian.impl.runtime.testing.member import Store
+from ionian.impl.simulation.machines import Value
 
 
 class Passenger(Protocol):

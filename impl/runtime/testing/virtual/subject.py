@@ -1,22 +1,22 @@
-"""Simulated replicas, as the judge of `impl/progress` sees them."""
+"""Simulated replicas, as the judge of `impl/progress_judge` sees them."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 
-from impl.host import RaftHost
-from impl.progress.judge import Stuck, describe_cuts
-from impl.progress.promise import Outage, Promise
-from impl.progress.quorums import ChangingQuorums
-from impl.progress.subject import Leadership, Request
-from impl.raft import Members, Raft
-from impl.runtime.errors import NotApplied, OutcomeUnknown
-from impl.runtime.replica.replica import Replica
-from impl.runtime.testing.virtual.life import World
-from impl.runtime.testing.virtual.load import Load
-from impl.runtime.testing.virtual.nodes import Node, Nodes
-from impl.runtime.testing.virtual.store import VirtualStore
+from ionian.impl.host import RaftHost
+from ionian.impl.progress_judge.judge import Stuck, describe_cuts
+from ionian.impl.progress_judge.promise import Outage, Promise
+from ionian.impl.progress_judge.quorums import ChangingQuorums
+from ionian.impl.progress_judge.subject import Leadership, Request
+from ionian.impl.raft import Members, Raft
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
+from ionian.impl.runtime.replica.replica import Replica
+from ionian.impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 _TICK = 0.1
 """Seconds. The election timeout is 1 s."""

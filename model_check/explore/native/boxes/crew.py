@@ -9,11 +9,11 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 
-from model_check.explore.contract import Stopped, WorkerLost
-from model_check.explore.native.boxes.journal import Journal
-from model_check.explore.native.boxes.kernel.records import MOST_DIALECTS
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.boxes.worker import (
+from ionian.model_check.explore.contract import Stopped, WorkerLost
+from ionian.model_check.explore.native.boxes.journal import Journal
+from ionian.model_check.explore.native.boxes.kernel.records import MOST_DIALECTS
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.boxes.worker import (
     SLICE_SECONDS,
     BoxWorker,
     Done,

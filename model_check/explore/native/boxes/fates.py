@@ -5,19 +5,19 @@ from __future__ import annotations
 import itertools
 from contextlib import ExitStack
 
-from model_check.explore.native.compiling.kernel import NOTES
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.actions import BEFORE, define
-from model_check.explore.native.generating.dead_messages import Receipts, _Gone, answer_code
-from model_check.explore.native.generating.emitter import Writer, bits
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.native.generating.signatures import members_of
-from model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
-from model_check.explore.reduction.locality import Locality, Term
-from model_check.explore.reduction.monotone import reads
-from model_check.explore.reduction.watching import NODE, Watch
-from spec.language.types import BOOL, RecordType
+from ionian.model_check.explore.native.compiling.kernel import NOTES
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.actions import BEFORE, define
+from ionian.model_check.explore.native.generating.dead_messages import Receipts, _Gone, answer_code
+from ionian.model_check.explore.native.generating.emitter import Writer, bits
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.signatures import members_of
+from ionian.model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
+from ionian.model_check.explore.reduction.locality import Locality, Term
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.model_check.explore.reduction.watching import NODE, Watch
+from ionian.spec.language.types import BOOL, RecordType
 
 _MOST_KINDS = 62
 

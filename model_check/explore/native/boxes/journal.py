@@ -17,15 +17,15 @@ from dataclasses import astuple, replace
 
 import numpy as np
 
-from model_check.explore.contract import Save
-from model_check.explore.native.boxes.kernel.records import Box
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.boxes.worker import Done, Looseness, Page, Task
-from model_check.explore.native.searching.late import digest
-from model_check.explore.native.searching.on_disk import asked_for
-from model_check.explore.native.storing.saved import Checkpoints, Draft, asked_of, opening
-from model_check.explore.native.storing.table import Words
-from model_check.explore.spec_digest import spec_digest
+from ionian.model_check.explore.contract import Save
+from ionian.model_check.explore.native.boxes.kernel.records import Box
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.boxes.worker import Done, Looseness, Page, Task
+from ionian.model_check.explore.native.searching.late import digest
+from ionian.model_check.explore.native.searching.on_disk import asked_for
+from ionian.model_check.explore.native.storing.saved import Checkpoints, Draft, asked_of, opening
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.spec_digest import spec_digest
 
 FORMAT = "boxes 1"
 """Changes whenever these files, rows, flags, hashes or the numbers of tasks change."""

@@ -7,16 +7,16 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from model_check.explore.contract import Options
-from model_check.explore.ladder import Ladder
-from model_check.explore.native.boxes.crew import Crew
-from model_check.explore.native.boxes.program import BoxProgram
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.boxes.sweep import Sweep
-from model_check.explore.native.boxes.worker import Looseness
-from model_check.explore.reduction.locality import NotLocal
-from spec.language import IonianError, Protocol, Scope
-from spec.language.protocol import kind_names
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.native.boxes.crew import Crew
+from ionian.model_check.explore.native.boxes.program import BoxProgram
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.boxes.sweep import Sweep
+from ionian.model_check.explore.native.boxes.worker import Looseness
+from ionian.model_check.explore.reduction.locality import NotLocal
+from ionian.spec.language import IonianError, Protocol, Scope
+from ionian.spec.language.protocol import kind_names
 
 _ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
 """A trial begins no round after the first number, and the pilot gives up at the second."""

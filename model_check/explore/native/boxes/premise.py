@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import math
 
-from model_check.explore.contract import Options
-from model_check.explore.cost import is_costly
-from model_check.explore.native.boxes.kernel.records import MOST_NODES, MOST_WORDS
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.native.generating.symmetry import symmetric_sorts
-from model_check.explore.reduction.locality import Locality, NotLocal, Unsuited
-from model_check.explore.reduction.messages import message_sets
-from spec.language import Protocol, ir
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.cost import is_costly
+from ionian.model_check.explore.native.boxes.kernel.records import MOST_NODES, MOST_WORDS
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.symmetry import symmetric_sorts
+from ionian.model_check.explore.reduction.locality import Locality, NotLocal, Unsuited
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.spec.language import Protocol, ir
 
 MOST_FLAGS = 60
 MOST_ORDERS = 720

@@ -13,15 +13,15 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from model_check.explore.audit.covering import CoveringAudit
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.audit.sample import SEED, Budget
-from model_check.explore.interpreter import Permutation, permute
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.records import At, Box, Shared, Short
-from model_check.explore.native.boxes.sweep import Sweep
-from model_check.explore.native.boxes.worker import EXACT
-from spec.language import Sort, State
+from ionian.model_check.explore.audit.covering import CoveringAudit
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.audit.sample import SEED, Budget
+from ionian.model_check.explore.interpreter import Permutation, permute
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.records import At, Box, Shared, Short
+from ionian.model_check.explore.native.boxes.sweep import Sweep
+from ionian.model_check.explore.native.boxes.worker import EXACT
+from ionian.spec.language import Sort, State
 
 _WALK = 30
 _MOST_AUDITED = 64

@@ -6,20 +6,24 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.native.boxes.fates import fate_tables, write_fates, write_kinds
-from model_check.explore.native.boxes.kernel import answers
-from model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION
-from model_check.explore.native.boxes.premise import locality_of
-from model_check.explore.native.generating.actions import _STEP_SIGNATURE, ActionTranslator, define
-from model_check.explore.native.generating.codegen import Program, _call
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.ranges import check_ranges
-from model_check.explore.native.generating.signatures import members_of
-from model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
-from model_check.explore.reduction.locality import Owned, Reach, Term
-from spec.language import ir
-from spec.language.types import RecordType, SortType
+from ionian.model_check.explore.native.boxes.fates import fate_tables, write_fates, write_kinds
+from ionian.model_check.explore.native.boxes.kernel import answers
+from ionian.model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION
+from ionian.model_check.explore.native.boxes.premise import locality_of
+from ionian.model_check.explore.native.generating.actions import (
+    _STEP_SIGNATURE,
+    ActionTranslator,
+    define,
+)
+from ionian.model_check.explore.native.generating.codegen import Program, _call
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.native.generating.signatures import members_of
+from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
+from ionian.model_check.explore.reduction.locality import Owned, Reach, Term
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import ir
+from ionian.spec.language.types import RecordType, SortType
 
 
 @dataclass(frozen=True)

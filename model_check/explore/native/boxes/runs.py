@@ -13,13 +13,11 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from model_check.behaviour.evaluation import outcome, successors
-from model_check.behaviour.verdict import EngineError
-from model_check.explore.audit.reductions import includes
-from model_check.explore.interpreter import Checks
-from model_check.explore.native.boxes.kernel import records
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.audit.reductions import includes
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.explore.native.boxes.kernel import records
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.records import (
     STEP_VIEW,
     VIOLATION,
     Box,
@@ -28,9 +26,11 @@ from model_check.explore.native.boxes.kernel.records import (
     Short,
     Test,
 )
-from model_check.explore.native.boxes.scout import Visit, box_behind
-from model_check.explore.native.boxes.store import Heap, numbers_in
-from spec.language import State, Step
+from ionian.model_check.explore.native.boxes.scout import Visit, box_behind
+from ionian.model_check.explore.native.boxes.store import Heap, numbers_in
+from ionian.model_check.shared.running.evaluation import outcome, successors
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import State, Step
 
 _MOST_SUSPECTS = 2000
 Costs = dict[int, int]

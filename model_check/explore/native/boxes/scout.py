@@ -12,10 +12,10 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.records import DOUBT, At, Box, Long, Short
-from model_check.explore.native.boxes.store import Heap, Rows, numbers_in
-from model_check.explore.native.boxes.worker import EXACT, BoxWorker
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.records import DOUBT, At, Box, Long, Short
+from ionian.model_check.explore.native.boxes.store import Heap, Rows, numbers_in
+from ionian.model_check.explore.native.boxes.worker import EXACT, BoxWorker
 
 _PROGRESS = 2
 """A step along the path makes up for so many detours."""

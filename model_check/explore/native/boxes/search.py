@@ -8,10 +8,9 @@ from collections.abc import Sequence
 from contextlib import closing, nullcontext
 from functools import partial
 
-from model_check.behaviour.trace import Trace
-from model_check.explore import memory
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.contract import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.contract import (
     ActionCoverage,
     Options,
     Outcome,
@@ -21,26 +20,27 @@ from model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from model_check.explore.interpreter import Checks
-from model_check.explore.native.boxes.crew import Crew, Hire
-from model_check.explore.native.boxes.journal import Journal
-from model_check.explore.native.boxes.kernel.records import VIOLATION
-from model_check.explore.native.boxes.pilot import (
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.explore.native.boxes.crew import Crew, Hire
+from ionian.model_check.explore.native.boxes.journal import Journal
+from ionian.model_check.explore.native.boxes.kernel.records import VIOLATION
+from ionian.model_check.explore.native.boxes.pilot import (
     choose_loose,
     loose_choices,
     looseness_of,
     pilot_of,
 )
-from model_check.explore.native.boxes.probe import BoxProbe
-from model_check.explore.native.boxes.runs import Unfolding
-from model_check.explore.native.boxes.scout import Scout, Visit
-from model_check.explore.native.boxes.store import BoxEngine
-from model_check.explore.native.boxes.sweep import Sighting, Sweep
-from model_check.explore.native.boxes.worker import EXACT, Looseness
-from model_check.explore.native.searching.engine import PROGRESS_SECONDS
-from model_check.explore.reduction.locality import NotLocal
-from model_check.explore.shortening import shortened
-from spec.language import Protocol
+from ionian.model_check.explore.native.boxes.probe import BoxProbe
+from ionian.model_check.explore.native.boxes.runs import Unfolding
+from ionian.model_check.explore.native.boxes.scout import Scout, Visit
+from ionian.model_check.explore.native.boxes.store import BoxEngine
+from ionian.model_check.explore.native.boxes.sweep import Sighting, Sweep
+from ionian.model_check.explore.native.boxes.worker import EXACT, Looseness
+from ionian.model_check.explore.native.searching.engine import PROGRESS_SECONDS
+from ionian.model_check.explore.reduction.locality import NotLocal
+from ionian.model_check.explore.shortening import shortened
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol
 
 _EFFORTS = (50, 500, 5000)
 """The most boxes of a scout, in one attempt after the other. A real path mostly needs few."""

@@ -10,12 +10,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.evaluation import guarded
-from model_check.explore.contract import Options
-from model_check.explore.native.boxes.kernel import commands
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.heap import MOST_HEAP
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.boxes.kernel import commands
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.heap import MOST_HEAP
+from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_WORDS,
     Arena,
@@ -26,14 +25,15 @@ from model_check.explore.native.boxes.kernel.records import (
     Trouble,
     Vector,
 )
-from model_check.explore.native.boxes.program import BoxProgram, TestGroup
-from model_check.explore.native.compiling.compiler import address_of, compiled
-from model_check.explore.native.searching.engine import Engine
-from model_check.explore.native.searching.late import digest
-from model_check.explore.native.storing.pages import reserved
-from model_check.explore.native.storing.table import Words
-from model_check.explore.reduction.locality import NotLocal
-from spec.language import Protocol, State
+from ionian.model_check.explore.native.boxes.program import BoxProgram, TestGroup
+from ionian.model_check.explore.native.compiling.compiler import address_of, compiled
+from ionian.model_check.explore.native.searching.engine import Engine
+from ionian.model_check.explore.native.searching.late import digest
+from ionian.model_check.explore.native.storing.pages import reserved
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.reduction.locality import NotLocal
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, State
 
 Rows = npt.NDArray[np.int32]
 """Boxes in the form that all heaps can read (`kernel/catalog.py`)."""

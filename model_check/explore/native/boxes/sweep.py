@@ -9,11 +9,11 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model_check.explore.native.boxes.crew import Crew
-from model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION, Box
-from model_check.explore.native.boxes.store import Rows
-from model_check.explore.native.boxes.worker import Done, Looseness, Task
-from model_check.explore.reduction.locality import NotLocal
+from ionian.model_check.explore.native.boxes.crew import Crew
+from ionian.model_check.explore.native.boxes.kernel.records import DOUBT, VIOLATION, Box
+from ionian.model_check.explore.native.boxes.store import Rows
+from ionian.model_check.explore.native.boxes.worker import Done, Looseness, Task
+from ionian.model_check.explore.reduction.locality import NotLocal
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
 """A task costs as much as about so many states. If many tasks have fewer, boxes gain nothing."""

@@ -10,18 +10,18 @@ from typing import TypeVar
 
 import numpy as np
 
-from model_check.explore import memory
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.heap import MOST_HEAP
-from model_check.explore.native.boxes.kernel.records import At, Box, Long, Short, Vector
-from model_check.explore.native.boxes.store import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.heap import MOST_HEAP
+from ionian.model_check.explore.native.boxes.kernel.records import At, Box, Long, Short, Vector
+from ionian.model_check.explore.native.boxes.store import (
     FIRST_CAPACITY,
     BoxEngine,
     Heap,
     ManyMessages,
     Rows,
 )
-from model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.native.storing.table import Words
 
 T = TypeVar("T")
 SLICE_SECONDS = 0.2

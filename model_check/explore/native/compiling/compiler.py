@@ -33,11 +33,11 @@ import llvmlite
 import numpy as np
 from llvmlite import binding as llvm
 
-from model_check.behaviour.progress import doing
-from model_check.explore import cache
-from model_check.explore.native.compiling.identity import identity
-from model_check.explore.native.compiling.lowering import ENTRY, lower
-from model_check.explore.native.compiling.signatures import Signature
+from ionian.model_check.explore import cache
+from ionian.model_check.explore.native.compiling.identity import identity
+from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
+from ionian.model_check.explore.native.compiling.signatures import Signature
+from ionian.model_check.shared.process.progress import doing
 
 Types = tuple[tuple[Any, bool], ...]
 """For each argument: its NumPy type, and whether it is an array."""

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from model_check.explore.native.compiling import runtime
-from model_check.explore.native.compiling.instructions import (
+from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
     Instructions,
@@ -18,10 +18,10 @@ from model_check.explore.native.compiling.instructions import (
     operands_of,
     result_type,
 )
-from model_check.explore.native.compiling.signatures import Signature
+from ionian.model_check.explore.native.compiling.signatures import Signature
 
 if TYPE_CHECKING:
-    from model_check.explore.native.compiling.lowering import Module
+    from ionian.model_check.explore.native.compiling.lowering import Module
 _CASTS: dict[object, str] = {int: "int64", np.int64: "int64", np.uint64: "uint64"}
 INTRINSICS = (
     "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)",

@@ -13,8 +13,13 @@ from types import FunctionType, ModuleType
 
 import numpy as np
 
-from model_check.explore import kernel_types
-from model_check.explore.native.compiling import expressions, instructions, lowering, signatures
+from ionian.model_check.explore import kernel_types
+from ionian.model_check.explore.native.compiling import (
+    expressions,
+    instructions,
+    lowering,
+    signatures,
+)
 
 
 def identity(function: Callable[..., object]) -> str:

@@ -32,7 +32,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     PrintArray,
@@ -41,7 +41,7 @@ from model_check.explore.kernel_types import (
     Word,
     generated,
 )
-from model_check.explore.native.compiling.runtime import (
+from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     extra_at,
     holds_print,

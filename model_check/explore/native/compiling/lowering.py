@@ -24,15 +24,15 @@ import ast
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from model_check.explore.native.compiling.expressions import INTRINSICS, Expressions
-from model_check.explore.native.compiling.instructions import (
+from ionian.model_check.explore.native.compiling.expressions import INTRINSICS, Expressions
+from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
     Value,
     operands_of,
     result_type,
 )
-from model_check.explore.native.compiling.signatures import Annotations, Signature
+from ionian.model_check.explore.native.compiling.signatures import Annotations, Signature
 
 ENTRY = "entry"
 _MOST_INLINED = 150

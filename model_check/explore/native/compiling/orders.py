@@ -6,12 +6,12 @@ elements at the places i and i + 1 have equal signatures.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Word,
 )
-from model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
 
 IN_ORDER = 0x76543210
 NO_ORDER = -1

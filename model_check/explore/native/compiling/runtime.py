@@ -17,7 +17,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Int32,

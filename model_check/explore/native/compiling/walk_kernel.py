@@ -10,12 +10,12 @@ it was at the beginning of the walk. So the interpreter can repeat the walk. `gu
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Word,
 )
-from model_check.explore.native.compiling.kernel import (
+from ionian.model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
     FULL,
     NONE,
@@ -36,8 +36,8 @@ from model_check.explore.native.compiling.kernel import (
     seek_witnesses,
     successors,
 )
-from model_check.explore.native.compiling.runtime import SALT, draw, place_of, tail_hash_of
-from model_check.explore.walk_guide import (
+from ionian.model_check.explore.native.compiling.runtime import SALT, draw, place_of, tail_hash_of
+from ionian.model_check.explore.walk_guide import (
     note_actions,
     note_value,
     plan_walk,

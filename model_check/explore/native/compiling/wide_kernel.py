@@ -8,13 +8,13 @@ About one in a hundred others passes it.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     UInt32,
     Word,
 )
-from model_check.explore.native.compiling.runtime import (
+from ionian.model_check.explore.native.compiling.runtime import (
     extra_at,
     holds_print,
     home,

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.covering.shadows import Shadows
-from model_check.explore.native.generating.actions import define
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.layout import WORD_BITS, Slot
-from model_check.explore.native.generating.signatures import members_of
-from model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.covering.shadows import Shadows
+from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
+from ionian.model_check.explore.native.generating.signatures import members_of
+from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
 
 _PAIR = "C, c, m, S, o, n"
 

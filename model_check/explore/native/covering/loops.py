@@ -18,13 +18,13 @@ from collections.abc import Callable
 
 import numpy as np
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Word,
     generated,
 )
-from model_check.explore.native.compiling.kernel import (
+from ionian.model_check.explore.native.compiling.kernel import (
     ACCEPTED,
     EDGES,
     FIXED_WORDS,
@@ -48,7 +48,7 @@ from model_check.explore.native.compiling.kernel import (
     print_of,
     successors,
 )
-from model_check.explore.native.compiling.runtime import (
+from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     count_bits,
     fingerprint,

@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from model_check.explore.audit.covering import CoveringAudit
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.audit.sample import Budget
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.covering import loops
-from spec.language import State
+from ionian.model_check.explore.audit.covering import CoveringAudit
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.audit.sample import Budget
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.covering import loops
+from ionian.spec.language import State
 
 if TYPE_CHECKING:
-    from model_check.explore.native.covering.search import CoveringSearch
+    from ionian.model_check.explore.native.covering.search import CoveringSearch
 
 _FIRST_STATES = 8
 

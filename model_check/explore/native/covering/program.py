@@ -4,15 +4,19 @@ from __future__ import annotations
 
 from functools import partial
 
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.covering import loops
-from model_check.explore.native.covering.comparison import Comparison
-from model_check.explore.native.covering.shadows import Shadows
-from model_check.explore.native.covering.steps import CoveringAction, write_saturation
-from model_check.explore.native.generating.actions import write_actions
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.generating.dead_messages import Receipts, tables, write_forgetting
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.covering import loops
+from ionian.model_check.explore.native.covering.comparison import Comparison
+from ionian.model_check.explore.native.covering.shadows import Shadows
+from ionian.model_check.explore.native.covering.steps import CoveringAction, write_saturation
+from ionian.model_check.explore.native.generating.actions import write_actions
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.generating.dead_messages import (
+    Receipts,
+    tables,
+    write_forgetting,
+)
+from ionian.model_check.shared.running.fairness import Fairness
 
 
 class CoveringProgram(Program):

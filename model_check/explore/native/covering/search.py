@@ -8,10 +8,9 @@ from concurrent.futures import ThreadPoolExecutor, wait
 
 import numpy as np
 
-from model_check.behaviour.evaluation import guarded
-from model_check.explore import memory
-from model_check.explore.audit.sample import Sample
-from model_check.explore.contract import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.audit.sample import Sample
+from ionian.model_check.explore.contract import (
     NotCompilable,
     Options,
     Outcome,
@@ -21,17 +20,18 @@ from model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from model_check.explore.estimate import estimate
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.covering import loops
-from model_check.explore.native.covering.probe import CoveringProbe
-from model_check.explore.native.covering.program import CoveringProgram
-from model_check.explore.native.covering.store import Kept, Successors, Worker
-from model_check.explore.native.covering.waiting import Waiting
-from model_check.explore.native.searching.engine import PROGRESS_SECONDS, Engine
-from model_check.explore.native.storing.table import Words
-from model_check.explore.reduction.covering import Link, replay
-from spec.language import Protocol, State
+from ionian.model_check.explore.estimate import estimate
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.covering import loops
+from ionian.model_check.explore.native.covering.probe import CoveringProbe
+from ionian.model_check.explore.native.covering.program import CoveringProgram
+from ionian.model_check.explore.native.covering.store import Kept, Successors, Worker
+from ionian.model_check.explore.native.covering.waiting import Waiting
+from ionian.model_check.explore.native.searching.engine import PROGRESS_SECONDS, Engine
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.reduction.covering import Link, replay
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, State
 
 FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
 """A round has about so many steps. Small rounds retire more states before they are expanded."""

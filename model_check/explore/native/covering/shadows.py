@@ -20,15 +20,15 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore.native.generating.actions import BEFORE, define
-from model_check.explore.native.generating.dead_messages import answer_code
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS, Slot
-from model_check.explore.reduction.abstract_run import Free
-from model_check.explore.reduction.dead_messages import ANSWERED, LIVE, Receipt
-from model_check.explore.reduction.messages import MessageReduction
-from spec.language.types import RecordType
+from ionian.model_check.explore.native.generating.actions import BEFORE, define
+from ionian.model_check.explore.native.generating.dead_messages import answer_code
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
+from ionian.model_check.explore.reduction.abstract_run import Free
+from ionian.model_check.explore.reduction.dead_messages import ANSWERED, LIVE, Receipt
+from ionian.model_check.explore.reduction.messages import MessageReduction
+from ionian.spec.language.types import RecordType
 
 Numbers = npt.NDArray[np.int64]
 

@@ -6,13 +6,18 @@ step uses the same copy of the state. A message that the shadow has is not sent 
 
 from __future__ import annotations
 
-from model_check.behaviour.fairness import Declaration
-from model_check.explore.native.covering.shadows import Shadows
-from model_check.explore.native.generating.actions import NEXT, SLACK, ActionTranslator, define
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.layout import WORD_BITS
-from model_check.explore.reduction.monotone import reads
-from spec.language import ir
+from ionian.model_check.explore.native.covering.shadows import Shadows
+from ionian.model_check.explore.native.generating.actions import (
+    NEXT,
+    SLACK,
+    ActionTranslator,
+    define,
+)
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.layout import WORD_BITS
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.model_check.shared.running.fairness import Declaration
+from ionian.spec.language import ir
 
 _SAME_CORE = "same_core(C, c, m, S, o, n)"
 _CHANGED = f"used | m ^ n != 0 or not {_SAME_CORE}"

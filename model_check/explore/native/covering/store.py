@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import numpy as np
 
-from model_check.explore.contract import Stopped
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.covering import loops
-from model_check.explore.native.searching.engine import Batch, Engine, padded
-from model_check.explore.native.storing.table import PIECE, Places, Prints, Words
+from ionian.model_check.explore.contract import Stopped
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.covering import loops
+from ionian.model_check.explore.native.searching.engine import Batch, Engine, padded
+from ionian.model_check.explore.native.storing.table import PIECE, Places, Prints, Words
 
 
 class Kept:

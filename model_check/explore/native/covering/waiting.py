@@ -11,7 +11,7 @@ from collections import deque
 
 import numpy as np
 
-from model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.native.storing.table import Words
 
 
 class Waiting:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from model_check.explore.native.diagrams.formulas import DOUBT, Formulas
-from model_check.explore.native.diagrams.split import Split
-from model_check.explore.native.generating.actions import NEXT
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.ranges import check_ranges
-from spec.language import ir
-from spec.language.edge.steps import explicit
+from ionian.model_check.explore.native.diagrams.formulas import DOUBT, Formulas
+from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.generating.actions import NEXT
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.spec.language import ir
+from ionian.spec.language.edge.steps import explicit
 
 _NEXT_ROW = f"{NEXT.array}[{NEXT.offset} + "
 

@@ -15,15 +15,15 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import replace
 from functools import reduce
 
-from model_check.explore.native.diagrams.split import Split, Unsuited
-from model_check.explore.native.generating.actions import NEXT, ActionTranslator
-from model_check.explore.native.generating.emitter import Row, Writer
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS
-from model_check.explore.reduction.monotone import reads
-from spec.language import ir
-from spec.language.errors import short_path
-from spec.language.types import BOOL, MapType, SetType, Type
+from ionian.model_check.explore.native.diagrams.split import Split, Unsuited
+from ionian.model_check.explore.native.generating.actions import NEXT, ActionTranslator
+from ionian.model_check.explore.native.generating.emitter import Row, Writer
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.spec.language import ir
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.types import BOOL, MapType, SetType, Type
 
 DOUBT = 0
 """The topic of the states in which an expression may have no value."""

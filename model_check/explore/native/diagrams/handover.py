@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import math
 
-from model_check.explore.contract import Options, Outcome, Stopped
-from model_check.explore.estimate import estimate
-from model_check.explore.native.diagrams.search import DiagramSearch
-from model_check.explore.native.diagrams.split import Unsuited
-from model_check.explore.native.diagrams.sweep import WORK_PER_STATE
-from model_check.explore.native.diagrams.task import SLOWER
-from model_check.explore.native.searching.explorer import Explorer
-from spec.language import Protocol
+from ionian.model_check.explore.contract import Options, Outcome, Stopped
+from ionian.model_check.explore.estimate import estimate
+from ionian.model_check.explore.native.diagrams.search import DiagramSearch
+from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.diagrams.sweep import WORK_PER_STATE
+from ionian.model_check.explore.native.diagrams.task import SLOWER
+from ionian.model_check.explore.native.searching.explorer import Explorer
+from ionian.spec.language import Protocol
 
 LARGE = 1_500_000
 """So many states take about as long as it takes to compile for diagrams."""

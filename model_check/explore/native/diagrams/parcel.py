@@ -8,9 +8,9 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model_check.explore.native.diagrams.kernel.records import EMPTY, FULL, Fork, Parcel
-from model_check.explore.native.diagrams.split import Split
-from model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.native.diagrams.kernel.records import EMPTY, FULL, Fork, Parcel
+from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.storing.table import Words
 
 
 @dataclass(frozen=True, eq=False, slots=True)

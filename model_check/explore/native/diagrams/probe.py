@@ -13,10 +13,9 @@ from functools import partial
 
 import numpy as np
 
-from model_check.behaviour.deadlock import is_deadlock
-from model_check.explore.audit.reference import AuditError, Reference
-from model_check.explore.audit.sample import SEED
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.audit.reference import AuditError, Reference
+from ionian.model_check.explore.audit.sample import SEED
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     FULL,
     MOST_LOCALS,
     Area,
@@ -24,11 +23,12 @@ from model_check.explore.native.diagrams.kernel.records import (
     Local,
     Question,
 )
-from model_check.explore.native.diagrams.parcel import States
-from model_check.explore.native.diagrams.program import Kind
-from model_check.explore.native.diagrams.sweep import Sweep
-from model_check.explore.native.diagrams.task import Heap
-from spec.language import State
+from ionian.model_check.explore.native.diagrams.parcel import States
+from ionian.model_check.explore.native.diagrams.program import Kind
+from ionian.model_check.explore.native.diagrams.sweep import Sweep
+from ionian.model_check.explore.native.diagrams.task import Heap
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.spec.language import State
 
 _MOST_STATES = 400
 _LEAST_STATES = 4

@@ -7,21 +7,21 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model_check.behaviour.edge import guard_follows_store
-from model_check.behaviour.evaluation import DEADLOCK
-from model_check.explore.native.compiling import runtime
-from model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
-from model_check.explore.native.diagrams.actions import Effects
-from model_check.explore.native.diagrams.formulas import Formulas
-from model_check.explore.native.diagrams.kernel import cases, records
-from model_check.explore.native.diagrams.split import Split
-from model_check.explore.native.generating.actions import define
-from model_check.explore.native.generating.codegen import write_type_invariant
-from model_check.explore.native.generating.emitter import SWITCHES, Writer
-from model_check.explore.native.generating.ranges import check_ranges
-from model_check.explore.native.storing.table import Words
-from model_check.explore.reduction.monotone import reads
-from spec.language import Protocol, ir
+from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
+from ionian.model_check.explore.native.diagrams.actions import Effects
+from ionian.model_check.explore.native.diagrams.formulas import Formulas
+from ionian.model_check.explore.native.diagrams.kernel import cases, records
+from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.codegen import write_type_invariant
+from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.reduction.monotone import reads
+from ionian.model_check.shared.running.edge import guard_follows_store
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.spec.language import Protocol, ir
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""
@@ -149,7 +149,7 @@ class DiagramProgram:
         lines = [
             f'"""{self.protocol.ir.name}({self.protocol.scope!r}), compiled for diagrams."""',
             "import numpy as np",
-            "from model_check.explore.native.compiling.kernel import STOPPED, UNDEFINED",
+            "from ionian.model_check.explore.native.compiling.kernel import STOPPED, UNDEFINED",
             *(f"from {module.__name__} import *" for module in (runtime, records, cases)),
             f"WORDS = {self.layout.fixed_words}",
             *(f"{name} = np.array({values}, np.int64)" for name, values in tables),

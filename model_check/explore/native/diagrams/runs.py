@@ -5,15 +5,15 @@ from __future__ import annotations
 import random
 from functools import partial
 
-from model_check.behaviour.evaluation import successors
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.contract import Violation
-from model_check.explore.interpreter import Checks
-from model_check.explore.native.diagrams.kernel.records import Area, Command
-from model_check.explore.native.diagrams.parcel import States
-from model_check.explore.native.diagrams.sweep import Source, Sweep
-from model_check.explore.native.diagrams.task import Heap, Orders
-from spec.language import State
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.contract import Violation
+from ionian.model_check.explore.interpreter import Checks
+from ionian.model_check.explore.native.diagrams.kernel.records import Area, Command
+from ionian.model_check.explore.native.diagrams.parcel import States
+from ionian.model_check.explore.native.diagrams.sweep import Source, Sweep
+from ionian.model_check.explore.native.diagrams.task import Heap, Orders
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.spec.language import State
 
 
 def shortest_violation(sweep: Sweep, first: list[State]) -> Violation:

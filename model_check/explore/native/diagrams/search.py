@@ -5,11 +5,10 @@ from __future__ import annotations
 import time
 from contextlib import closing
 
-from model_check.behaviour.evaluation import DEADLOCK, guarded, well_typed
-from model_check.explore import memory
-from model_check.explore.audit.reference import Reference
-from model_check.explore.audit.sample import Budget
-from model_check.explore.contract import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.audit.reference import Reference
+from ionian.model_check.explore.audit.sample import Budget
+from ionian.model_check.explore.contract import (
     ActionCoverage,
     NotCompilable,
     Options,
@@ -19,15 +18,16 @@ from model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from model_check.explore.native.diagrams.parcel import States
-from model_check.explore.native.diagrams.probe import DiagramProbe
-from model_check.explore.native.diagrams.program import Kind, Topic
-from model_check.explore.native.diagrams.runs import shortest_violation
-from model_check.explore.native.diagrams.split import Unsuited
-from model_check.explore.native.diagrams.sweep import Crew, Sweep
-from model_check.explore.native.diagrams.task import ENDLESS, DiagramEngine
-from model_check.explore.native.searching.engine import PROGRESS_SECONDS
-from spec.language import Protocol
+from ionian.model_check.explore.native.diagrams.parcel import States
+from ionian.model_check.explore.native.diagrams.probe import DiagramProbe
+from ionian.model_check.explore.native.diagrams.program import Kind, Topic
+from ionian.model_check.explore.native.diagrams.runs import shortest_violation
+from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.diagrams.sweep import Crew, Sweep
+from ionian.model_check.explore.native.diagrams.task import ENDLESS, DiagramEngine
+from ionian.model_check.explore.native.searching.engine import PROGRESS_SECONDS
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
+from ionian.spec.language import Protocol
 
 _WORK_PER_STEP = 5
 """So much work of a task takes as long as a step of the search over single states."""

@@ -9,10 +9,10 @@ import random
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
-from model_check.explore.native.diagrams.kernel import commands
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
+from ionian.model_check.explore.native.diagrams.kernel import commands
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     ADDRESS_BITS,
     EMPTY,
     FULL,
@@ -25,13 +25,18 @@ from model_check.explore.native.diagrams.kernel.records import (
     Question,
     Trouble,
 )
-from model_check.explore.native.diagrams.parcel import States
-from model_check.explore.native.diagrams.program import NODE_STEPS, THE_REST, DiagramProgram, Kind
-from model_check.explore.native.diagrams.split import Unsuited
-from model_check.explore.native.searching.engine import generating
-from model_check.explore.native.storing.pages import reserved
-from model_check.explore.native.storing.table import Words
-from spec.language import Protocol
+from ionian.model_check.explore.native.diagrams.parcel import States
+from ionian.model_check.explore.native.diagrams.program import (
+    NODE_STEPS,
+    THE_REST,
+    DiagramProgram,
+    Kind,
+)
+from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.searching.engine import generating
+from ionian.model_check.explore.native.storing.pages import reserved
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.spec.language import Protocol
 
 ENDLESS = 1 << 62
 SLOWER = "they were slower than single states"

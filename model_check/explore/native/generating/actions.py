@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
-from model_check.behaviour.fairness import Declaration, Fairness
-from model_check.explore.contract import NotCompilable
-from model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, WORDS
-from model_check.explore.native.generating.emitter import Row, Writer
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS, Slot
-from model_check.explore.native.generating.ranges import check_ranges
-from spec.language import ir
-from spec.language.edge.flow import sort_of_sum
-from spec.language.edge.steps import explicit, history_checks
-from spec.language.errors import short_path
-from spec.language.types import BOOL, INT, MapType, SetType, Type
+from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, WORDS
+from ionian.model_check.explore.native.generating.emitter import Row, Writer
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.shared.running.fairness import Declaration, Fairness
+from ionian.spec.language import ir
+from ionian.spec.language.edge.flow import sort_of_sum
+from ionian.spec.language.edge.steps import explicit, history_checks
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.types import BOOL, INT, MapType, SetType, Type
 
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")

@@ -5,25 +5,31 @@ from __future__ import annotations
 import inspect
 from types import ModuleType
 
-from model_check.behaviour.edge import guard_follows_store
-from model_check.behaviour.evaluation import TYPE_INVARIANT, abstraction
-from model_check.behaviour.fairness import Fairness
-from model_check.explore.contract import BY_STUTTER, NotCompilable, Options
-from model_check.explore.liveness import cycles
-from model_check.explore.liveness.wanted import temporal
-from model_check.explore.native.compiling import kernel, orders, runtime, walk_kernel, wide_kernel
-from model_check.explore.native.generating.actions import BEFORE, NEXT, define, write_actions
-from model_check.explore.native.generating.dead_messages import tables, write_forgetting
-from model_check.explore.native.generating.doubtful_ends import MARK_DOUBTFUL_END
-from model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.native.generating.ranges import check_ranges
-from model_check.explore.native.generating.refinement import write_refinement
-from model_check.explore.native.generating.symmetry import print_function
-from model_check.explore.reduction.messages import MessageReduction
-from spec.language import ir
-from spec.language.types import SetType
+from ionian.model_check.explore.contract import BY_STUTTER, NotCompilable, Options
+from ionian.model_check.explore.liveness import cycles
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.explore.native.compiling import (
+    kernel,
+    orders,
+    runtime,
+    walk_kernel,
+    wide_kernel,
+)
+from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define, write_actions
+from ionian.model_check.explore.native.generating.dead_messages import tables, write_forgetting
+from ionian.model_check.explore.native.generating.doubtful_ends import MARK_DOUBTFUL_END
+from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.native.generating.refinement import write_refinement
+from ionian.model_check.explore.native.generating.symmetry import print_function
+from ionian.model_check.explore.reduction.messages import MessageReduction
+from ionian.model_check.shared.running.edge import guard_follows_store
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
 
 
 class Program:

@@ -12,16 +12,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from model_check.explore.native.compiling.kernel import NOTES
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.actions import define
-from model_check.explore.native.generating.emitter import Row, Writer, bits
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
-from model_check.explore.reduction.abstract_run import Free, values
-from model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
-from spec.language import ir
-from spec.language.types import RecordType, Type
+from ionian.model_check.explore.native.compiling.kernel import NOTES
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
+from ionian.model_check.explore.reduction.abstract_run import Free, values
+from ionian.model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
+from ionian.spec.language import ir
+from ionian.spec.language.types import RecordType, Type
 
 Receipts = Mapping[str, tuple[Receipt, ...]]
 

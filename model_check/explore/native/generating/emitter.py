@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from model_check.explore.cost import is_costly
-from model_check.explore.native.generating.layout import Layout
-from spec.language import ir
-from spec.language.types import Type
+from ionian.model_check.explore.cost import is_costly
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.spec.language import ir
+from ionian.spec.language.types import Type
 
 SWITCHES = 62
 """The number of rules, properties or constraints that a mask chooses at run time. The next bit asks

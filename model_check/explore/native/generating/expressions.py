@@ -9,19 +9,19 @@ import copy
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.emitter import bits, identifier
-from model_check.explore.native.generating.layout import WORD_BITS
-from model_check.explore.native.generating.ranges import beyond_scope
-from model_check.explore.native.generating.rewrites import (
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.emitter import bits, identifier
+from ionian.model_check.explore.native.generating.layout import WORD_BITS
+from ionian.model_check.explore.native.generating.ranges import beyond_scope
+from ionian.model_check.explore.native.generating.rewrites import (
     ByField,
     as_quorum_test,
     by_field,
     negation,
 )
-from model_check.explore.native.generating.values import Values
-from spec.language import ir
-from spec.language.types import BOOL, BoolType, RecordType, SetType, Type
+from ionian.model_check.explore.native.generating.values import Values
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 
 _MOST_VOTERS = 8
 """With more, a table of all sets of voters takes too long to make."""

@@ -28,15 +28,15 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
-from model_check.explore.contract import NotCompilable
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from spec.language import Protocol, ScopeError, Seq, State, Window, ir
-from spec.language.edge.flow import sort_of_sum
-from spec.language.edge.room import sizes_with_room, too_much_room
-from spec.language.edge.steps import explicit
-from spec.language.errors import short_path
-from spec.language.ir import Variable
-from spec.language.types import (
+from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.spec.language import Protocol, ScopeError, Seq, State, Window, ir
+from ionian.spec.language.edge.flow import sort_of_sum
+from ionian.spec.language.edge.room import sizes_with_room, too_much_room
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.ir import Variable
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -51,7 +51,7 @@ from spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from spec.language.values import Map, sort_key
+from ionian.spec.language.values import Map, sort_key
 
 SMALLER = "use fewer fields or several variables; or lower the scope"
 WORD_BITS = 63

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass, fields, replace
 from typing import Any
 
-from spec.language import ir
-from spec.language.types import BOOL, RecordType, SetType
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, RecordType, SetType
 
 
 @dataclass(frozen=True)

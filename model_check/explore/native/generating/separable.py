@@ -10,14 +10,14 @@ from __future__ import annotations
 from contextlib import ExitStack
 from typing import TYPE_CHECKING
 
-from model_check.explore.native.generating.actions import NEXT, define
-from model_check.explore.native.generating.emitter import bits
-from model_check.explore.native.generating.layout import Layout, Slot
-from model_check.explore.native.generating.signatures import held_type, members_of
-from spec.language.types import RecordType, SetType, SortType, sorts_of
+from ionian.model_check.explore.native.generating.actions import NEXT, define
+from ionian.model_check.explore.native.generating.emitter import bits
+from ionian.model_check.explore.native.generating.layout import Layout, Slot
+from ionian.model_check.explore.native.generating.signatures import held_type, members_of
+from ionian.spec.language.types import RecordType, SetType, SortType, sorts_of
 
 if TYPE_CHECKING:
-    from model_check.explore.native.generating.symmetry import Orbit
+    from ionian.model_check.explore.native.generating.symmetry import Orbit
 
 
 def separable(layout: Layout, sort: SortType) -> bool:

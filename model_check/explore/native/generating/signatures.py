@@ -11,12 +11,12 @@ import hashlib
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 
-from model_check.explore.native.generating.actions import NEXT, define
-from model_check.explore.native.generating.emitter import Writer, bits
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS, Slot
-from spec.language import ir
-from spec.language.types import OptionType, RecordType, SetType, SortType, Type, sorts_of
+from ionian.model_check.explore.native.generating.actions import NEXT, define
+from ionian.model_check.explore.native.generating.emitter import Writer, bits
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
+from ionian.spec.language import ir
+from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type, sorts_of
 
 
 def members_of(slot: Slot) -> tuple[ir.Binder]:

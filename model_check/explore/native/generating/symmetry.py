@@ -13,15 +13,15 @@ import itertools
 import math
 from contextlib import ExitStack
 
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.actions import define
-from model_check.explore.native.generating.emitter import Row, Writer, bits
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
-from model_check.explore.native.generating.separable import separable, write_separable_print
-from model_check.explore.native.generating.signatures import Signatures, held_type
-from spec.language import ScopeError
-from spec.language.types import (
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
+from ionian.model_check.explore.native.generating.separable import separable, write_separable_print
+from ionian.model_check.explore.native.generating.signatures import Signatures, held_type
+from ionian.spec.language import ScopeError
+from ionian.spec.language.types import (
     MapType,
     OptionType,
     RecordType,
@@ -32,7 +32,7 @@ from spec.language.types import (
     WindowType,
     sorts_of,
 )
-from spec.quorums import symmetric
+from ionian.spec.quorums import symmetric
 
 MOST_PERMUTATIONS = 50_000
 

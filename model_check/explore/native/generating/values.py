@@ -11,17 +11,23 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from model_check.explore.contract import NotCompilable
-from model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.emitter import Row, Writer, bits, identifier, switch
-from model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
-from model_check.explore.native.generating.rewrites import has_member
-from model_check.explore.spelling.copying import ReadBefore
-from spec.language import ir
-from spec.language.edge.conditions import in_numbers
-from spec.language.errors import short_path
-from spec.language.types import (
+from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.emitter import (
+    Row,
+    Writer,
+    bits,
+    identifier,
+    switch,
+)
+from ionian.model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
+from ionian.model_check.explore.native.generating.rewrites import has_member
+from ionian.model_check.explore.spelling.copying import ReadBefore
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import in_numbers
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.types import (
     BOOL,
     IntType,
     KeyType,

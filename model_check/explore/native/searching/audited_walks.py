@@ -6,15 +6,15 @@ import itertools
 import random
 from dataclasses import dataclass
 
-from model_check.explore.audit.reference import AuditError, Reference, is_affordable, weight
-from model_check.explore.audit.sample import SEED, Budget, Sample
-from model_check.explore.audit.walks import Passage, audit_passage
-from model_check.explore.contract import ending_in_order
-from model_check.explore.native.compiling import kernel, walk_kernel
-from model_check.explore.native.searching.random_walks import _Walks
-from model_check.explore.native.storing.table import Words
-from model_check.explore.random_walks import Task, Walked
-from spec.language import Protocol
+from ionian.model_check.explore.audit.reference import AuditError, Reference, is_affordable, weight
+from ionian.model_check.explore.audit.sample import SEED, Budget, Sample
+from ionian.model_check.explore.audit.walks import Passage, audit_passage
+from ionian.model_check.explore.contract import ending_in_order
+from ionian.model_check.explore.native.compiling import kernel, walk_kernel
+from ionian.model_check.explore.native.searching.random_walks import _Walks
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.random_walks import Task, Walked
+from ionian.spec.language import Protocol
 
 _GAP = 8
 """After n steps, the next pause is at most n / _GAP steps away."""

@@ -12,21 +12,21 @@ from weakref import WeakValueDictionary
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.evaluation import well_typed
-from model_check.behaviour.fairness import Fairness
-from model_check.behaviour.progress import doing
-from model_check.explore import interpreter, memory
-from model_check.explore.contract import ActionCoverage, NotCompilable, Options
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.compiling.compiler import Compiled
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.generating.doubtful_ends import MARK_WORDS
-from model_check.explore.native.generating.emitter import SWITCHES
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.native.storing.table import Words
-from model_check.explore.time_limit import stop_with
-from spec.language import IonianError, Protocol, State
-from spec.language.errors import short_path
+from ionian.model_check.explore import interpreter, memory
+from ionian.model_check.explore.contract import ActionCoverage, NotCompilable, Options
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.compiling.compiler import Compiled
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.generating.doubtful_ends import MARK_WORDS
+from ionian.model_check.explore.native.generating.emitter import SWITCHES
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.time_limit import stop_with
+from ionian.model_check.shared.process.progress import doing
+from ionian.model_check.shared.running.evaluation import well_typed
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import IonianError, Protocol, State
+from ionian.spec.language.errors import short_path
 
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16

@@ -16,12 +16,9 @@ from concurrent.futures import ThreadPoolExecutor, wait
 
 import numpy as np
 
-from model_check.behaviour.deadlock import is_deadlock
-from model_check.behaviour.evaluation import DEADLOCK, guarded
-from model_check.behaviour.fairness import Fairness
-from model_check.explore import memory
-from model_check.explore.audit.sample import Sample
-from model_check.explore.contract import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.audit.sample import Sample
+from ionian.model_check.explore.contract import (
     Options,
     Outcome,
     Progress,
@@ -30,10 +27,10 @@ from model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from model_check.explore.estimate import estimate
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.generating.doubtful_ends import doubtful_ends
-from model_check.explore.native.searching.engine import (
+from ionian.model_check.explore.estimate import estimate
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.generating.doubtful_ends import doubtful_ends
+from ionian.model_check.explore.native.searching.engine import (
     PROGRESS_SECONDS,
     Batch,
     BatchLimit,
@@ -41,8 +38,8 @@ from model_check.explore.native.searching.engine import (
     doubled,
     padded,
 )
-from model_check.explore.native.searching.probe import Probe
-from model_check.explore.native.storing.chunks import (
+from ionian.model_check.explore.native.searching.probe import Probe
+from ionian.model_check.explore.native.storing.chunks import (
     SLICE,
     Chunk,
     Links,
@@ -50,8 +47,11 @@ from model_check.explore.native.storing.chunks import (
     Spilled,
     coalesced,
 )
-from model_check.explore.native.storing.table import Prints, Table, Words
-from spec.language import Protocol, State
+from ionian.model_check.explore.native.storing.table import Prints, Table, Words
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol, State
 
 RECENT = 65_536
 """The number of fingerprints that a worker remembers in a slice: more than it finds in one, and few

@@ -13,11 +13,11 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore import memory
-from model_check.explore.contract import Options
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.searching.explorer import Buffers, Explorer
-from model_check.explore.native.storing.chunks import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.searching.explorer import Buffers, Explorer
+from ionian.model_check.explore.native.storing.chunks import (
     FINGERPRINT,
     Chunk,
     Fingerprints,
@@ -26,9 +26,9 @@ from model_check.explore.native.storing.chunks import (
     Positions,
     Spilled,
 )
-from model_check.explore.native.storing.saved import Draft, writing
-from model_check.explore.native.storing.visited import Visited
-from spec.language import Protocol
+from ionian.model_check.explore.native.storing.saved import Draft, writing
+from ionian.model_check.explore.native.storing.visited import Visited
+from ionian.spec.language import Protocol
 
 
 @dataclass

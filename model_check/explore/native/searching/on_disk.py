@@ -18,16 +18,16 @@ from typing import Any
 
 import numpy as np
 
-from model_check.behaviour.trace import Origin
-from model_check.explore import memory
-from model_check.explore.contract import Options, Outcome, Save, ending_in_order
-from model_check.explore.native.searching.late import LateExplorer, digest
-from model_check.explore.native.storing.chunks import Chunk, Spilled
-from model_check.explore.native.storing.saved import Checkpoints, Draft, File, opening
-from model_check.explore.native.storing.upgrade import OtherSpec, Upgrade, asked_formerly
-from model_check.explore.native.storing.visited import SIEVE_BYTES, Visited
-from model_check.explore.spec_digest import spec_digest
-from spec.language import IonianError, Protocol
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Outcome, Save, ending_in_order
+from ionian.model_check.explore.native.searching.late import LateExplorer, digest
+from ionian.model_check.explore.native.storing.chunks import Chunk, Spilled
+from ionian.model_check.explore.native.storing.saved import Checkpoints, Draft, File, opening
+from ionian.model_check.explore.native.storing.upgrade import OtherSpec, Upgrade, asked_formerly
+from ionian.model_check.explore.native.storing.visited import SIEVE_BYTES, Visited
+from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.model_check.shared.running.trace import Origin
+from ionian.spec.language import IonianError, Protocol
 
 SECONDS = 10.0
 """Levels are sealed together if they take less time than this."""

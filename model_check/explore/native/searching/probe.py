@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from model_check.explore.audit.compiled import CompiledAudit, Expansion, Successor
-from model_check.explore.audit.reference import AuditError, Reference, weight
-from model_check.explore.audit.sample import Budget
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.storing.chunks import Chunk
-from model_check.explore.native.storing.table import Table, Words
-from spec.language import State
+from ionian.model_check.explore.audit.compiled import CompiledAudit, Expansion, Successor
+from ionian.model_check.explore.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.audit.sample import Budget
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.storing.chunks import Chunk
+from ionian.model_check.explore.native.storing.table import Table, Words
+from ionian.spec.language import State
 
 if TYPE_CHECKING:
-    from model_check.explore.native.searching.explorer import Explorer
+    from ionian.model_check.explore.native.searching.explorer import Explorer
 
 
 class Probe:

@@ -9,21 +9,21 @@ import time
 
 import numpy as np
 
-from model_check.behaviour.evaluation import guarded
-from model_check.explore import memory
-from model_check.explore.contract import Options, Progress, Violation, ending_in_order
-from model_check.explore.native.compiling import kernel, walk_kernel
-from model_check.explore.native.searching.engine import (
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import Options, Progress, Violation, ending_in_order
+from ionian.model_check.explore.native.compiling import kernel, walk_kernel
+from ionian.model_check.explore.native.searching.engine import (
     PROGRESS_SECONDS,
     Batch,
     BatchLimit,
     Engine,
     doubled,
 )
-from model_check.explore.native.storing.table import Table
-from model_check.explore.random_walks import Task, Walked, Walker
-from model_check.explore.walk_guide import watched
-from spec.language import Protocol
+from ionian.model_check.explore.native.storing.table import Table
+from ionian.model_check.explore.random_walks import Task, Walked, Walker
+from ionian.model_check.explore.walk_guide import watched
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol
 
 SLICE = 4_096
 """The greatest number of steps before progress and Ctrl-C are handled again."""

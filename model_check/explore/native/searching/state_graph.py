@@ -8,19 +8,19 @@ from __future__ import annotations
 import numpy as np
 import numpy.typing as npt
 
-from model_check.behaviour.endless import instances
-from model_check.behaviour.fairness import Fairness
-from model_check.explore import memory
-from model_check.explore.contract import NotCompilable, Options
-from model_check.explore.liveness.graph import Graph
-from model_check.explore.liveness.wanted import temporal
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.searching.engine import generating
-from model_check.explore.native.searching.explorer import Buffers, Explorer
-from model_check.explore.native.searching.probe import Probe
-from model_check.explore.native.storing.chunks import Chunk, Positions
-from model_check.explore.native.storing.table import Prints, Words
-from spec.language import Protocol, State
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.contract import NotCompilable, Options
+from ionian.model_check.explore.liveness.graph import Graph
+from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.searching.engine import generating
+from ionian.model_check.explore.native.searching.explorer import Buffers, Explorer
+from ionian.model_check.explore.native.searching.probe import Probe
+from ionian.model_check.explore.native.storing.chunks import Chunk, Positions
+from ionian.model_check.explore.native.storing.table import Prints, Words
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol, State
 
 
 class GraphExplorer(Explorer):

@@ -15,8 +15,8 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore.native.storing.table import Words
-from spec.language import IonianError
+from ionian.model_check.explore.native.storing.table import Words
+from ionian.spec.language import IonianError
 
 Positions = npt.NDArray[np.uint16]
 Marks = npt.NDArray[np.bool_]

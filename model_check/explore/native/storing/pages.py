@@ -8,7 +8,7 @@ from contextlib import suppress
 
 import numpy as np
 
-from model_check.explore.native.storing.table import Words
+from ionian.model_check.explore.native.storing.table import Words
 
 _MAP_NORESERVE = 0x4000
 

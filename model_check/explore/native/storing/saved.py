@@ -39,11 +39,17 @@ from typing import Any, BinaryIO
 import numpy as np
 import numpy.typing as npt
 
-from model_check import __version__
-from model_check.behaviour.progress import doing
-from model_check.explore.contract import Save, Stopped
-from model_check.explore.native.storing.chunks import FINGERPRINT, SLICE, Chunk, OnDisk, Spilled
-from spec.language import IonianError
+from ionian.model_check import __version__
+from ionian.model_check.explore.contract import Save, Stopped
+from ionian.model_check.explore.native.storing.chunks import (
+    FINGERPRINT,
+    SLICE,
+    Chunk,
+    OnDisk,
+    Spilled,
+)
+from ionian.model_check.shared.process.progress import doing
+from ionian.spec.language import IonianError
 
 FORMAT = 3
 """Rises whenever files, rows, fingerprints or the digest of a spec change. `upgrade.py` opens older

@@ -13,9 +13,9 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Any
 
-from model_check.explore.contract import Outcome, Save
-from model_check.explore.native.storing.saved import FORMAT, Checkpoints, asked_of
-from spec.language import IonianError
+from ionian.model_check.explore.contract import Outcome, Save
+from ionian.model_check.explore.native.storing.saved import FORMAT, Checkpoints, asked_of
+from ionian.spec.language import IonianError
 
 OLD_FORMAT = 2
 

@@ -11,11 +11,11 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
-from model_check.explore import memory
-from model_check.explore.native.compiling import kernel
-from model_check.explore.native.storing.chunks import FINGERPRINT, Fingerprints, Marks
-from model_check.explore.native.storing.saved import File
-from model_check.explore.native.storing.table import Table
+from ionian.model_check.explore import memory
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.storing.chunks import FINGERPRINT, Fingerprints, Marks
+from ionian.model_check.explore.native.storing.saved import File
+from ionian.model_check.explore.native.storing.table import Table
 
 SIEVE_BYTES = 2
 """What a look back needs for each state of the level."""

@@ -8,12 +8,21 @@ from dataclasses import dataclass
 from itertools import compress, product
 from typing import Any, cast
 
-from conformance.raft.proof import fields
-from conformance.raft.proof.arbitrary import Scene, proof_of_the_spec
-from conformance.raft.proof.invariant import INVARIANT, only_a_leader_has_followers
-from conformance.raft.proof.members.encoding import is_marked
-from conformance.raft.proof.members.invariant import OF_MEMBERS, ends_of, uses_the_latest
-from conformance.raft.proof.members.rows import (
+from ionian.impl.raft import Config, Raft
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.progress import Flow, Progress
+from ionian.model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Shaped, Table
+from ionian.model_check.symbolic.values.choices import cases_of, choice, resolve, same
+from ionian.model_check.symbolic.values.lists import List
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.tables import dict_of
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
+from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.arbitrary import Scene, proof_of_the_spec
+from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
+from ionian.proofs.code.raft.members.encoding import is_marked
+from ionian.proofs.code.raft.members.invariant import OF_MEMBERS, ends_of, uses_the_latest
+from ionian.proofs.code.raft.members.rows import (
     Rows,
     checked_rows,
     describe,
@@ -21,19 +30,10 @@ from conformance.raft.proof.members.rows import (
     rows_in,
     table_of,
 )
-from conformance.raft.proof.members.state import StateWithMembers, command_at, define_snapshot
-from conformance.raft.proof.members.summaries import any_encoding, decoded, summaries
-from conformance.raft.proof.scope import OPTIONS
-from conformance.raft.proof.world import Log, World, durable_raft
-from impl.raft import Config, Raft
-from impl.raft.configurations import Configurations
-from impl.raft.progress import Flow, Progress
-from model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Shaped, Table
-from model_check.symbolic.values.choices import cases_of, choice, resolve, same
-from model_check.symbolic.values.lists import List
-from model_check.symbolic.values.run import Fact, now
-from model_check.symbolic.values.tables import dict_of
-from model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
+from ionian.proofs.code.raft.members.state import StateWithMembers, command_at, define_snapshot
+from ionian.proofs.code.raft.members.summaries import any_encoding, decoded, summaries
+from ionian.proofs.code.raft.scope import OPTIONS
+from ionian.proofs.code.raft.world import Log, World, durable_raft
 
 NODE: Table = {"changing": FLAG, "removed_index": NUMBER, "removed_term": NUMBER}
 """These fields vary only if the members do."""

@@ -6,27 +6,27 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations, compress, product
 from typing import cast
 
-from conformance.raft.proof.members import summaries
-from conformance.raft.proof.members.encoding import Flags, Groups, are_equal, is_marked
-from conformance.raft.proof.scope import RESERVED
-from impl.raft import Snapshot, removal
-from impl.raft import members as real
-from impl.raft.members import MARK, Members
-from impl.raft.quorum import Voters
-from model_check.symbolic.code.live import EVERYTHING
-from model_check.symbolic.proving.obligations import result
-from model_check.symbolic.shapes import BYTES, NUMBER, Among, DictOf, ListOf, SetOf
-from model_check.symbolic.shapes.constants import frozen
-from model_check.symbolic.shapes.ids import any_ids
-from model_check.symbolic.values.choices import one_of, resolve, same, type_of
-from model_check.symbolic.values.clusters import LIMIT
-from model_check.symbolic.values.groups import Group, rises
-from model_check.symbolic.values.lists import List, items_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.tables import entries_of
-from model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
-from model_check.symbolic.values.writes import fields_of
+from ionian.impl.raft import Snapshot, removal
+from ionian.impl.raft import members as real
+from ionian.impl.raft.members import MARK, Members
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code.live import EVERYTHING
+from ionian.model_check.symbolic.proving.obligations import result
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Among, DictOf, ListOf, SetOf
+from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.ids import any_ids
+from ionian.model_check.symbolic.values.choices import one_of, resolve, same, type_of
+from ionian.model_check.symbolic.values.clusters import LIMIT
+from ionian.model_check.symbolic.values.groups import Group, rises
+from ionian.model_check.symbolic.values.lists import List, items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.tables import entries_of
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.members import summaries
+from ionian.proofs.code.raft.members.encoding import Flags, Groups, are_equal, is_marked
+from ionian.proofs.code.raft.scope import RESERVED
 
 _BOTH = "a joint configuration needs both majorities"
 _QUORUM = Claim("A quorum is a majority of the voters, and one of the old voters.", _BOTH)

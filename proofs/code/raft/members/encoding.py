@@ -15,11 +15,20 @@ from typing import Any, NamedTuple, cast
 
 import z3
 
-from impl.raft.members import Members, members_in, without_members
-from model_check.symbolic.paths.inputs import SMALL
-from model_check.symbolic.values import terms
-from model_check.symbolic.values.run import now, running
-from model_check.symbolic.values.terms import Bool, Bytes, Int, all_of, any_of, implies, ite, not_
+from ionian.impl.raft.members import Members, members_in, without_members
+from ionian.model_check.symbolic.paths.inputs import SMALL
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.run import now, running
+from ionian.model_check.symbolic.values.terms import (
+    Bool,
+    Bytes,
+    Int,
+    all_of,
+    any_of,
+    implies,
+    ite,
+    not_,
+)
 
 Flags = tuple[bool, ...]
 """For each id of the cluster, in their order in the scene: whether a group has it."""

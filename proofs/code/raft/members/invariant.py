@@ -8,20 +8,20 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from conformance.raft.proof.invariant import Facts
-from conformance.raft.proof.members.encoding import is_marked
-from conformance.raft.proof.members.rows import Rows, rows_in
-from conformance.raft.proof.members.state import command_at, spec_of
-from conformance.raft.proof.members.summaries import flags_of
-from conformance.raft.proof.world import World
-from impl.raft import Role
-from model_check.symbolic.proving.obligations import Invariant, Statement
-from model_check.symbolic.values.choices import cases_of, identical, is_none, same, type_of
-from model_check.symbolic.values.groups import rises
-from model_check.symbolic.values.lists import holds_item
-from model_check.symbolic.values.run import Fact, now
-from model_check.symbolic.values.tables import each_entry
-from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.proving.obligations import Invariant, Statement
+from ionian.model_check.symbolic.values.choices import cases_of, identical, is_none, same, type_of
+from ionian.model_check.symbolic.values.groups import rises
+from ionian.model_check.symbolic.values.lists import holds_item
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.tables import each_entry
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.proofs.code.raft.invariant import Facts
+from ionian.proofs.code.raft.members.encoding import is_marked
+from ionian.proofs.code.raft.members.rows import Rows, rows_in
+from ionian.proofs.code.raft.members.state import command_at, spec_of
+from ionian.proofs.code.raft.members.summaries import flags_of
+from ionian.proofs.code.raft.world import World
 
 OF_MEMBERS = Invariant[World]()
 clause = OF_MEMBERS.clause

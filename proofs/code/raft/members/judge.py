@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from conformance.raft.proof import reads
-from conformance.raft.proof.arrivals import Arrival
-from conformance.raft.proof.judge import Judge
-from conformance.raft.proof.members.arbitrary import SceneWithMembers
-from conformance.raft.proof.members.encoding import Flags, are_equal, is_marked, rest_of
-from conformance.raft.proof.members.state import command_at, define_snapshot, spec_of
-from conformance.raft.proof.members.summaries import flags_of
-from conformance.raft.proof.world import term_at
-from impl.raft import Ready, Role, messages, removal
-from impl.raft.messages import Message
-from model_check.symbolic.proving.obligations import Refused
-from model_check.symbolic.values.choices import one_of, resolve, same
-from model_check.symbolic.values.lists import length
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.impl.raft import Ready, Role, messages, removal
+from ionian.impl.raft.messages import Message
+from ionian.model_check.symbolic.proving.obligations import Refused
+from ionian.model_check.symbolic.values.choices import one_of, resolve, same
+from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.arrivals import Arrival
+from ionian.proofs.code.raft.judge import Judge
+from ionian.proofs.code.raft.members.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.members.encoding import Flags, are_equal, is_marked, rest_of
+from ionian.proofs.code.raft.members.state import command_at, define_snapshot, spec_of
+from ionian.proofs.code.raft.members.summaries import flags_of
+from ionian.proofs.code.raft.world import term_at
 
 T = TypeVar("T")
 _MOST_CHANGES = 3

@@ -8,28 +8,28 @@ from functools import partial
 from types import MethodType
 from typing import Any, cast
 
-from conformance.raft.proof import obligations, writes
-from conformance.raft.proof.judge import describe
-from conformance.raft.proof.members import contracts
-from conformance.raft.proof.members.arbitrary import SceneWithMembers
-from conformance.raft.proof.members.encoding import are_equal
-from conformance.raft.proof.members.invariant import uses_the_latest
-from conformance.raft.proof.members.judge import JudgeOfMembers
-from conformance.raft.proof.members.rounds import Changing, ChangingAndSending, Starting
-from conformance.raft.proof.members.row_contracts import configurations
-from conformance.raft.proof.members.scope import DEFAULT_IDS, SCOPE
-from conformance.raft.proof.members.state import spec_of
-from conformance.raft.proof.members.summaries import deciding, flags_of
-from conformance.raft.proof.world import World
-from impl.raft import ProposalRefused, UsageError
-from model_check.symbolic.code.restarts import Restart
-from model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject, result
-from model_check.symbolic.proving.scope import Body
-from model_check.symbolic.shapes import Among
-from model_check.symbolic.values.choices import one_of, resolve
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import all_of, any_of, flag, implies, number
+from ionian.impl.raft import ProposalRefused, UsageError
+from ionian.model_check.symbolic.code.restarts import Restart
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject, result
+from ionian.model_check.symbolic.proving.scope import Body
+from ionian.model_check.symbolic.shapes import Among
+from ionian.model_check.symbolic.values.choices import one_of, resolve
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, number
+from ionian.proofs.code.raft import obligations, writes
+from ionian.proofs.code.raft.judge import describe
+from ionian.proofs.code.raft.members import contracts
+from ionian.proofs.code.raft.members.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.members.encoding import are_equal
+from ionian.proofs.code.raft.members.invariant import uses_the_latest
+from ionian.proofs.code.raft.members.judge import JudgeOfMembers
+from ionian.proofs.code.raft.members.rounds import Changing, ChangingAndSending, Starting
+from ionian.proofs.code.raft.members.row_contracts import configurations
+from ionian.proofs.code.raft.members.scope import DEFAULT_IDS, SCOPE
+from ionian.proofs.code.raft.members.state import spec_of
+from ionian.proofs.code.raft.members.summaries import deciding, flags_of
+from ionian.proofs.code.raft.world import World
 
 Call = Callable[[World, JudgeOfMembers], None]
 

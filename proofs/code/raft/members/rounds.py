@@ -10,23 +10,23 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from conformance.raft.proof import invariant
-from conformance.raft.proof.members.rows import (
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.shapes.objects import renew
+from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.lists import Items, content_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import INDEX, all_of, least, number
+from ionian.proofs.code.raft import invariant
+from ionian.proofs.code.raft.members.rows import (
     AnyConfigurations,
     Rows,
     checked_rows,
     rows_in,
     set_rows,
 )
-from conformance.raft.proof.members.state import command_at, spec_of
-from conformance.raft.proof.rounds import Answering, Sending
-from conformance.raft.proof.world import World
-from model_check.symbolic.code.loops import Frame
-from model_check.symbolic.shapes.objects import renew
-from model_check.symbolic.values.choices import type_of
-from model_check.symbolic.values.lists import Items, content_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.terms import INDEX, all_of, least, number
+from ionian.proofs.code.raft.members.state import command_at, spec_of
+from ionian.proofs.code.raft.rounds import Answering, Sending
+from ionian.proofs.code.raft.world import World
 
 _OF_READS = (invariant.open_round_was_not_sent, invariant.waiting_reads_need_later_rounds)
 

@@ -5,11 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from conformance.raft.proof.arbitrary import any_log, columns
-from conformance.raft.proof.fields import SNAPSHOT
-from conformance.raft.proof.invariant import Facts
-from conformance.raft.proof.members.encoding import Encoding, is_marked
-from conformance.raft.proof.members.rows import (
+from ionian.impl.raft import Entries, Members, StorageError
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.paths.pairs import for_all_pairs
+from ionian.model_check.symbolic.proving.obligations import Refused, call, result
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, ListOf, Objects, Shaped, Table, build
+from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.kinds import Scalar
+from ionian.model_check.symbolic.shapes.objects import renew
+from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
+from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
+from ionian.proofs.code.raft.arbitrary import any_log, columns
+from ionian.proofs.code.raft.fields import SNAPSHOT
+from ionian.proofs.code.raft.invariant import Facts
+from ionian.proofs.code.raft.members.encoding import Encoding, is_marked
+from ionian.proofs.code.raft.members.rows import (
     Rows,
     commands_of,
     describe,
@@ -17,28 +32,13 @@ from conformance.raft.proof.members.rows import (
     plain_fields,
     rows_in,
 )
-from conformance.raft.proof.members.summaries import (
+from ionian.proofs.code.raft.members.summaries import (
     AnyMembers,
     AnyVoters,
     any_encoding,
     count_alike,
     decoded,
 )
-from impl.raft import Entries, Members, StorageError
-from impl.raft.configurations import Configurations
-from impl.raft.quorum import Voters
-from model_check.symbolic.code.loops import Frame
-from model_check.symbolic.paths.pairs import for_all_pairs
-from model_check.symbolic.proving.obligations import Refused, call, result
-from model_check.symbolic.shapes import BYTES, NUMBER, ListOf, Objects, Shaped, Table, build
-from model_check.symbolic.shapes.constants import frozen
-from model_check.symbolic.shapes.kinds import Scalar
-from model_check.symbolic.shapes.objects import renew
-from model_check.symbolic.values.choices import one_of, resolve, type_of
-from model_check.symbolic.values.lists import Items, items_of, list_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import all_of, implies, not_, number
 
 _POSITIONS = "positions"
 _FIELDS: Table = {
@@ -230,7 +230,7 @@ def _do(method: Callable[..., object], *arguments: object) -> None:
         raise Undecided(f"the model of `{method.__name__}` returns nothing", _ADVICE)
 
 
-_ADVICE = "change its summary in conformance/raft/proof/members/rows.py, and its contract"
+_ADVICE = "change its summary in proofs/code/raft/members/rows.py, and its contract"
 CALLS = {
     each.__name__[1:]: each
     for each in (_at, _changed_by, _replaced_by, _add, _store, _truncate, _forget_compacted)

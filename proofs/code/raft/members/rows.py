@@ -12,8 +12,22 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any, NoReturn, cast
 
-from conformance.raft.proof.members.encoding import is_marked
-from conformance.raft.proof.members.summaries import (
+from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.paths.lasts import last_where
+from ionian.model_check.symbolic.shapes import build
+from ionian.model_check.symbolic.shapes.constants import alike
+from ionian.model_check.symbolic.values import direct, terms
+from ionian.model_check.symbolic.values.choices import resolve, type_of
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.members.encoding import is_marked
+from ionian.proofs.code.raft.members.summaries import (
     AnyMembers,
     AnyVoters,
     call_as,
@@ -21,20 +35,6 @@ from conformance.raft.proof.members.summaries import (
     own_attribute,
     string_in,
 )
-from impl.raft import Entries, Members, Snapshot, StorageError, members_in
-from impl.raft.configurations import Configurations
-from impl.raft.quorum import Voters
-from model_check.symbolic.code import hooks
-from model_check.symbolic.paths.lasts import last_where
-from model_check.symbolic.shapes import build
-from model_check.symbolic.shapes.constants import alike
-from model_check.symbolic.values import direct, terms
-from model_check.symbolic.values.choices import resolve, type_of
-from model_check.symbolic.values.lists import items_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
-from model_check.symbolic.values.writes import fields_of
 
 _ROW = terms.variable(terms.Int, "each row")
 _FIELD = "the rows"

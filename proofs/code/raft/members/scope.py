@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from conformance.raft.proof import scope as fixed
-from model_check.symbolic.proving.scope import Limit
+from ionian.model_check.symbolic.proving.scope import Limit
+from ionian.proofs.code.raft import scope as fixed
 
 DEFAULT_IDS = 3
 """Changes of members have no proof for any size. By default, they are among so many ids."""

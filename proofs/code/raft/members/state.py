@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from typing import Any, cast
 
-from conformance.raft.proof.members.encoding import Encoding, Flags, is_marked
-from conformance.raft.proof.world import Log, World, term_at
-from model_check.symbolic.paths.lasts import last_where
-from model_check.symbolic.spec.state import Spec, State
-from model_check.symbolic.spec.values import Members, Universe, equal
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Claim
-from model_check.symbolic.values.terms import all_of, implies, ite
-from spec import members
+from ionian.model_check.symbolic.paths.lasts import last_where
+from ionian.model_check.symbolic.spec.state import Spec, State
+from ionian.model_check.symbolic.spec.values import Members, Universe, equal
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, implies, ite
+from ionian.proofs.code.raft.members.encoding import Encoding, Flags, is_marked
+from ionian.proofs.code.raft.world import Log, World, term_at
+from ionian.spec.raft_family import members
 
 Configuration: Any = members.Configuration
 _LEMMAS = ("configurations_stay", "logs_follow_leaders")

@@ -14,7 +14,21 @@ from itertools import combinations
 from types import BuiltinMethodType, FunctionType
 from typing import Any, cast
 
-from conformance.raft.proof.members.encoding import (
+from ionian.impl.raft import members, removal
+from ionian.impl.raft.members import MARK, Members
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.shapes.ids import any_ids
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.choices import resolve, type_of
+from ionian.model_check.symbolic.values.groups import Group, rises
+from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.summaries import Summaries
+from ionian.model_check.symbolic.values.tables import elements_of, entries_of
+from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, least, not_
+from ionian.proofs.code.raft.members.encoding import (
     Encoding,
     Flags,
     Groups,
@@ -22,20 +36,6 @@ from conformance.raft.proof.members.encoding import (
     is_marked,
     rest_of,
 )
-from impl.raft import members, removal
-from impl.raft.members import MARK, Members
-from impl.raft.quorum import Voters
-from model_check.symbolic.code import hooks
-from model_check.symbolic.shapes.ids import any_ids
-from model_check.symbolic.values import terms
-from model_check.symbolic.values.choices import resolve, type_of
-from model_check.symbolic.values.groups import Group, rises
-from model_check.symbolic.values.lists import holds_item, is_open, items_of
-from model_check.symbolic.values.run import now
-from model_check.symbolic.values.signals import Undecided
-from model_check.symbolic.values.summaries import Summaries
-from model_check.symbolic.values.tables import elements_of, entries_of
-from model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, least, not_
 
 # --- Quorums, as formulas
 

@@ -12,14 +12,14 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from model_check.behaviour.verdict import confirm
-from model_check.explore.contract import Options
-from model_check.explore.interpreter import Checks, permutations, permute
-from model_check.explore.native.boxes.kernel.commands import Command
-from model_check.explore.native.boxes.kernel.records import Box, Short
-from model_check.explore.native.boxes.pilot import loose_choices
-from model_check.explore.native.boxes.search import BoxSearch
-from model_check.explore.native.boxes.worker import EXACT
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.interpreter import Checks, permutations, permute
+from ionian.model_check.explore.native.boxes.kernel.commands import Command
+from ionian.model_check.explore.native.boxes.kernel.records import Box, Short
+from ionian.model_check.explore.native.boxes.pilot import loose_choices
+from ionian.model_check.explore.native.boxes.search import BoxSearch
+from ionian.model_check.explore.native.boxes.worker import EXACT
+from ionian.model_check.shared.verdicts.verdict import confirm
 from tests.spec_files import load
 
 MOST_STATES = 200
@@ -27,7 +27,7 @@ STEPS, OF_A_TEXT = 6, 10
 """To save compiling, a text has six actions. Ten protocols take different choices of them."""
 HEAD = """
 from __future__ import annotations
-from spec.language import *
+from ionian.spec.language import *
 
 class Node({sort}): pass
 class Round(Ordered): pass

@@ -9,9 +9,9 @@ import textwrap
 
 import pytest
 
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.native.boxes import program, search, sweep
-from model_check.explore.native.boxes.kernel import (
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.native.boxes import program, search, sweep
+from ionian.model_check.explore.native.boxes.kernel import (
     closure,
     cover,
     joint,
@@ -19,7 +19,7 @@ from model_check.explore.native.boxes.kernel import (
     shadows,
     task,
 )
-from model_check.explore.reduction.locality import Locality
+from ionian.model_check.explore.reduction.locality import Locality
 from tests.model_check.explore.boxes.random_clusters import Truth, box_search, mismatch
 from tests.model_check.explore.boxes.small_clusters import CASES
 

@@ -7,15 +7,15 @@ import pytest
 
 from ionian import check, refine
 from ionian.cli.main import run
-from model_check.explore.contract import Options, Save
-from model_check.explore.native.boxes import search, sweep
-from model_check.explore.native.boxes.pilot import loose_choices
-from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.plan import plan
-from model_check.explore.reduction.locality import NotLocal
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, SpecError
-from spec.raft import Raft
+from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.explore.native.boxes import search, sweep
+from ionian.model_check.explore.native.boxes.pilot import loose_choices
+from ionian.model_check.explore.native.covering.search import CoveringSearch
+from ionian.model_check.explore.plan import plan
+from ionian.model_check.explore.reduction.locality import NotLocal
+from ionian.spec.language import Scope, SpecError
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.model_check.explore.boxes import small_clusters as small
 from tests.model_check.explore.boxes.random_clusters import (
     Truth,

@@ -12,13 +12,13 @@ from search_modes import answer
 
 from ionian import check
 from ionian.cli.main import run
-from model_check.explore.contract import Options, Save, WorkerLost
-from model_check.explore.native.boxes import crew, journal, search, worker
-from model_check.explore.native.boxes.search import BoxSearch
-from model_check.explore.parts.boxes import BoxPart, explore_boxes
-from spec.deployed_raft import DeployedRaft
-from spec.language import IonianError, Scope
-from spec.raft import Raft
+from ionian.model_check.explore.contract import Options, Save, WorkerLost
+from ionian.model_check.explore.native.boxes import crew, journal, search, worker
+from ionian.model_check.explore.native.boxes.search import BoxSearch
+from ionian.model_check.explore.parts.boxes import BoxPart, explore_boxes
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 pytestmark = pytest.mark.slow
 

@@ -4,15 +4,15 @@ import random
 
 import numpy as np
 
-from model_check.explore import interpreter
-from model_check.explore.contract import Options
-from model_check.explore.native.covering import loops
-from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.reduction.covering import covers
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.covering import loops
+from ionian.model_check.explore.native.covering.search import CoveringSearch
+from ionian.model_check.explore.reduction.covering import covers
 from tests.model_check import random_messengers
 
 LETTERS = '''
-from spec.language import *
+from ionian.spec.language import *
 
 class Node(Sort):
     """A node."""

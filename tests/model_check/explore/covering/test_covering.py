@@ -8,21 +8,21 @@ import pytest
 from search_modes import answer, compiled_once
 
 from ionian.cli.main import run
-from model_check.behaviour.trace import first_wrong_step
-from model_check.explore.check import check
-from model_check.explore.contract import Options
-from model_check.explore.native.covering import loops, search, shadows, store
-from model_check.explore.native.generating import layout
-from model_check.explore.native.searching import engine
-from model_check.explore.native.searching.explorer import Explorer
-from model_check.explore.reduction import cached_tables
-from model_check.explore.reduction.messages import message_sets, only_sends
-from model_check.explore.refine import refine
-from spec.any_raft import AnyRaft
-from spec.deployed_raft import DeployedRaft
-from spec.language import Scope, SpecError
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.covering import loops, search, shadows, store
+from ionian.model_check.explore.native.generating import layout
+from ionian.model_check.explore.native.searching import engine
+from ionian.model_check.explore.native.searching.explorer import Explorer
+from ionian.model_check.explore.reduction import cached_tables
+from ionian.model_check.explore.reduction.messages import message_sets, only_sends
+from ionian.model_check.explore.refine import refine
+from ionian.model_check.shared.running.trace import first_wrong_step
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.language import Scope, SpecError
+from ionian.spec.raft import Raft
+from ionian.spec.raft_family.any_raft import AnyRaft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.model_check.explore.covering.covering_specs import (
     RECEIPT,
     kept_offsets,

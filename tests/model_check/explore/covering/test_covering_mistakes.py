@@ -4,15 +4,15 @@ import re
 
 import pytest
 
-from model_check.explore.audit.reference import AuditError
-from model_check.explore.check import check
-from model_check.explore.contract import Options
-from model_check.explore.native.covering import shadows, waiting
-from model_check.explore.native.covering.program import CoveringProgram
-from model_check.explore.native.covering.search import CoveringSearch
-from model_check.explore.reduction import message_sets
-from spec.language import Scope
-from spec.raft import Raft
+from ionian.model_check.explore.audit.reference import AuditError
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.covering import shadows, waiting
+from ionian.model_check.explore.native.covering.program import CoveringProgram
+from ionian.model_check.explore.native.covering.search import CoveringSearch
+from ionian.model_check.explore.reduction import message_sets
+from ionian.spec.language import Scope
+from ionian.spec.raft import Raft
 from tests.model_check.explore.covering.covering_specs import RECEIPT, letters, mismatch
 from tests.model_check.explore.reduction.test_dead_messages import whole
 

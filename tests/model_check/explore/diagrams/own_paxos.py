@@ -18,9 +18,9 @@ from ionian import (
     record,
     require,
 )
-from spec.consensus import Value
-from spec.paxos import Accept, Paxos, Proposal
-from spec.voting import Acceptor, Ballot
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.paxos import Accept, Paxos, Proposal
 
 
 class Counting(Paxos, variant=True):

@@ -18,17 +18,17 @@ from differential import random_state
 from random_counting import Counting
 from random_protocols import Generator, at_scope
 
-from model_check.behaviour.evaluation import DEADLOCK
-from model_check.behaviour.trace import replay_path
-from model_check.behaviour.verdict import confirm
-from model_check.explore import interpreter
-from model_check.explore.contract import Options, Stopped
-from model_check.explore.native.diagrams import program
-from model_check.explore.native.diagrams.search import DiagramSearch
-from model_check.explore.native.diagrams.split import Split, Unsuited
-from model_check.explore.native.generating.layout import Layout
-from model_check.explore.spelling.steps import respelled
-from spec.language import IonianError, SpecError
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options, Stopped
+from ionian.model_check.explore.native.diagrams import program
+from ionian.model_check.explore.native.diagrams.search import DiagramSearch
+from ionian.model_check.explore.native.diagrams.split import Split, Unsuited
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.trace import replay_path
+from ionian.model_check.shared.verdicts.verdict import confirm
+from ionian.spec.language import IonianError, SpecError
 from tests.model_check.explore.boxes.random_clusters import Author
 from tests.spec_files import load
 

@@ -7,13 +7,13 @@ import pytest
 
 from ionian import Scope, check
 from ionian.cli.main import run
-from model_check.explore.contract import Options
-from model_check.explore.native.diagrams import handover
-from model_check.explore.native.diagrams.kernel.records import Area, At
-from model_check.explore.native.diagrams.task import SLOWER, Heap
-from spec.language import SpecError
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native.diagrams import handover
+from ionian.model_check.explore.native.diagrams.kernel.records import Area, At
+from ionian.model_check.explore.native.diagrams.task import SLOWER, Heap
+from ionian.spec.language import SpecError
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
 from tests.model_check.explore.diagrams import own_paxos
 from tests.model_check.explore.diagrams.random_specs import agree, compare_all, counts

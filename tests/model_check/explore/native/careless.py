@@ -6,11 +6,11 @@ from pathlib import Path
 
 from spec_files import load
 
-from spec.language import Protocol, Scope
+from ionian.spec.language import Protocol, Scope
 
 TEXT = '''
 from __future__ import annotations
-from spec.language import Map, Option, Ordered, Protocol, Sort, action, require
+from ionian.spec.language import Map, Option, Ordered, Protocol, Sort, action, require
 
 
 class Client(Sort):

@@ -4,7 +4,7 @@ None may stand for.
 
 from __future__ import annotations
 
-from spec.language import (
+from ionian.spec.language import (
     Map,
     Option,
     Ordered,

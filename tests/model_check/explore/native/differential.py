@@ -20,12 +20,12 @@ from typing import Any
 
 import numpy as np
 
-from model_check.explore import interpreter, native
-from model_check.explore import random_walks as walks
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.random_walks import Task, Walked
-from spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
-from spec.language.types import (
+from ionian.model_check.explore import interpreter, native
+from ionian.model_check.explore import random_walks as walks
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.random_walks import Task, Walked
+from ionian.spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
+from ionian.spec.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -38,7 +38,7 @@ from spec.language.types import (
     WindowType,
     elements_of,
 )
-from spec.language.values import elements
+from ionian.spec.language.values import elements
 
 
 def figures(outcome: Outcome) -> dict[str, object]:

@@ -10,15 +10,15 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from model_check.explore.native.compiling import runtime
-from model_check.explore.native.generating import actions
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.generating.emitter import Writer
-from model_check.explore.native.generating.expressions import Translator
-from model_check.explore.native.generating.layout import Layout, Slot
-from model_check.explore.native.generating.symmetry import Orbit
-from spec.language import ir
-from spec.language.types import SortType
+from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.generating import actions
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import Layout, Slot
+from ionian.model_check.explore.native.generating.symmetry import Orbit
+from ionian.spec.language import ir
+from ionian.spec.language.types import SortType
 
 
 def _neighbour_stays(self: Translator, e: ir.Neighbour) -> str:

@@ -14,9 +14,9 @@ from random_protocols import Generator, at_scope
 from random_types import BOOL, NODE, TERM
 from spec_files import load
 
-from model_check.explore import interpreter
-from model_check.explore.contract import Options
-from spec.language import Protocol, SpecError
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options
+from ionian.spec.language import Protocol, SpecError
 
 HISTORY = {
     "count": ("Term", "Term(0)"),

@@ -7,7 +7,7 @@ import random
 from random_protocols import Generator
 from random_types import BOOL
 
-from spec.language import Protocol, ir
+from ionian.spec.language import Protocol, ir
 
 
 class Endless(Generator):
@@ -31,8 +31,8 @@ class Endless(Generator):
             super()
             .protocol()
             .replace(
-                "spec.language import (",
-                f"spec.language import (may_end, {', '.join(ir.TEMPORAL)},",
+                "ionian.spec.language import (",
+                f"ionian.spec.language import (may_end, {', '.join(ir.TEMPORAL)},",
             )
         )
         return "\n".join([text, *self.method("anywhere", [], ["return True"], "may_end", "bool")])

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from random_expressions import Expressions
 from random_types import BOOL, COLOUR, ITEM, NODE, RULES, TERM, Kind, opt, seq, set_of, written
 
-from spec.language import Protocol, Scope
+from ionian.spec.language import Protocol, Scope
 
 
 class Generator(Expressions):
@@ -401,7 +401,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from spec.language import *
+from ionian.spec.language import *
 
 
 class Node(Sort):

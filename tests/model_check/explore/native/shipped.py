@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from spec.consensus import Consensus
-from spec.consensus_log import ConsensusLog
-from spec.language import Protocol, Scope
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
-from spec.voting import Voting
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.consensus_log import ConsensusLog
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.raft import Raft
 
 SMALL: list[tuple[type[Protocol], Scope, int | None]] = [
     (Consensus, Scope(value=3), None),

@@ -18,13 +18,13 @@ from differential import random_state, random_value
 from random_protocols import Generator
 from spec_files import load
 
-from model_check.explore.native.compiling.runtime import TAG_SHIFT
-from model_check.explore.native.generating.layout import MASK_LIMIT, Layout
-from spec.language import Scope, ScopeError, SpecError
-from spec.language.types import SetType
-from spec.language.values import sort_key
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.model_check.explore.native.generating.layout import MASK_LIMIT, Layout
+from ionian.spec.language import Scope, ScopeError, SpecError
+from ionian.spec.language.types import SetType
+from ionian.spec.language.values import sort_key
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 CHANCES = st.integers(0, 10**6).map(random.Random)
 MANY = settings(max_examples=60, suppress_health_check=list(HealthCheck))

@@ -23,17 +23,17 @@ from most_memory import MOST
 from search_modes import answer, compiled_once, in_parts, without_memory
 
 from ionian.cli import main
-from model_check.behaviour.specs import SHIPPED, find_protocol
-from model_check.explore.check import check
-from model_check.explore.contract import Options, Save
-from model_check.explore.native import explore
-from model_check.explore.native.generating.codegen import Program
-from model_check.explore.native.searching import engine, explorer, on_disk
-from model_check.explore.native.searching.on_disk import SavedExplorer
-from model_check.explore.native.storing import saved
-from model_check.explore.native.storing.chunks import FINGERPRINT
-from spec.language import IonianError, Scope
-from spec.paxos import Paxos
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.explore.native import explore
+from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.native.searching import engine, explorer, on_disk
+from ionian.model_check.explore.native.searching.on_disk import SavedExplorer
+from ionian.model_check.explore.native.storing import saved
+from ionian.model_check.explore.native.storing.chunks import FINGERPRINT
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.paxos import Paxos
 
 ROOT = Path(__file__).parents[4]
 SCOPE = Scope(acceptor=3, ballot=2, value=2)
@@ -358,7 +358,7 @@ def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
 KILLED = """
 import os, sys
 from ionian.cli.main import run
-from model_check.explore.native.searching import on_disk
+from ionian.model_check.explore.native.searching import on_disk
 
 def count(frame, event, argument):
     global left

@@ -14,10 +14,10 @@ sys.path.insert(0, str(Path(__file__).parent))
 from differential import compare, uncompiled
 from shipped import SMALL, fitting
 
-from model_check.explore.contract import Options
-from spec.paxos import Paxos
-from spec.raft import Raft
-from spec.voting import Voting
+from ionian.model_check.explore.contract import Options
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 PAXOS = next(s for c, s, _ in SMALL if c is Paxos)
 

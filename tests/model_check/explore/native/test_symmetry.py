@@ -11,11 +11,11 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from differential import uncompiled
 
-from model_check.explore import native
-from model_check.explore.contract import Options
-from spec.language import IonianError, Scope
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore import native
+from ionian.model_check.explore.contract import Options
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 
 @pytest.mark.slow

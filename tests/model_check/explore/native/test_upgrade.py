@@ -7,9 +7,9 @@ import pytest
 from search_modes import answer, in_parts
 
 from ionian.cli.main import run
-from model_check.explore.contract import Options, Save
-from model_check.explore.native import explore
-from spec.language import IonianError
+from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.explore.native import explore
+from ionian.spec.language import IonianError
 
 OLD = Path(__file__).parents[3] / "data" / "format_2"
 TEXT = (OLD / "counter.py").read_text(encoding="utf-8")

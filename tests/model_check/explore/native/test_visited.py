@@ -13,11 +13,11 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from differential import random_state
 
-from model_check.explore import interpreter, native
-from model_check.explore.contract import Options
-from model_check.explore.interpreter import permutations, permute
-from spec.language import Scope, State
-from spec.voting import Voting
+from ionian.model_check.explore import interpreter, native
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.interpreter import permutations, permute
+from ionian.spec.abstract.voting import Voting
+from ionian.spec.language import Scope, State
 
 PROTOCOL = Voting(Scope(acceptor=2, ballot=2, value=2))
 

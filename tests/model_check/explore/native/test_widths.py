@@ -8,12 +8,12 @@ from types import ModuleType
 import pytest
 
 from ionian import check, simulate
-from model_check.explore.contract import Options
-from model_check.explore.native import explore
-from spec.language import Scope, ScopeError
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.native import explore
+from ionian.spec.language import Scope, ScopeError
 
 WIDE = '''
-from spec.language import Map, Ordered, Protocol, Sort, action
+from ionian.spec.language import Map, Ordered, Protocol, Sort, action
 
 
 class A(Ordered):

@@ -19,12 +19,12 @@ import pytest
 from search_modes import answer
 
 from ionian.cli.main import run
-from model_check.explore.check import check
-from model_check.explore.contract import Save
-from model_check.explore.parts import search
-from spec.language import IonianError, Scope
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Save
+from ionian.model_check.explore.parts import search
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from tests.docs.pages import section
 
 pytestmark = pytest.mark.long
@@ -41,7 +41,7 @@ class Machines:
 
     def __init__(self) -> None:
         try:
-            from model_check.explore.parts import on_ray
+            from ionian.model_check.explore.parts import on_ray
         except IonianError as missing:
             pytest.skip(str(missing))
         from ray.cluster_utils import Cluster
@@ -209,7 +209,7 @@ def test_timing_a_machine(
 HEAD_DIES = """
 import contextlib, itertools, psutil
 from ionian import __main__ as ionian
-from model_check.explore.parts.on_ray import RayFleet
+from ionian.model_check.explore.parts.on_ray import RayFleet
 
 def call(*arguments, calls=itertools.count(), call=RayFleet.call):
     if next(calls) == 40:

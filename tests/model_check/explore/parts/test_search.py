@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 from search_modes import Here, answer, in_parts, without_memory
 
-from model_check.explore import interpreter, native
-from model_check.explore.contract import Options, Save, Violation
-from model_check.explore.parts import part, search
-from model_check.explore.parts.search import PartsSearch, WorkerLost
-from spec.language import IonianError, Scope
-from spec.paxos import Paxos
-from spec.raft import Raft
+from ionian.model_check.explore import interpreter, native
+from ionian.model_check.explore.contract import Options, Save, Violation
+from ionian.model_check.explore.parts import part, search
+from ionian.model_check.explore.parts.search import PartsSearch, WorkerLost
+from ionian.spec.language import IonianError, Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 PAXOS = Scope(acceptor=3, ballot=2, value=2)
 SEARCHES = {

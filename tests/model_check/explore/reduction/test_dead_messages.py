@@ -11,16 +11,16 @@ from typing import Any
 
 import pytest
 
-from model_check.explore import interpreter
-from model_check.explore.contract import Options
-from model_check.explore.reduction import dead_messages as dead
-from model_check.explore.reduction import messages as eager
-from model_check.explore.reduction.abstract_run import UNKNOWN, Possibilities, World, values
-from model_check.explore.reduction.messages import MessageReduction
-from spec.language import Map, Protocol, Scope, Seq, SpecError, State, ir
-from spec.language.types import OptionType, SetType
-from spec.raft import AppendEntries, AppendReply, Node, Raft, Role, VoteReply
-from spec.replicated_log import Index, Term
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.reduction import dead_messages as dead
+from ionian.model_check.explore.reduction import messages as eager
+from ionian.model_check.explore.reduction.abstract_run import UNKNOWN, Possibilities, World, values
+from ionian.model_check.explore.reduction.messages import MessageReduction
+from ionian.spec.abstract.replicated_log import Index, Term
+from ionian.spec.language import Map, Protocol, Scope, Seq, SpecError, State, ir
+from ionian.spec.language.types import OptionType, SetType
+from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, Role, VoteReply
 from tests.model_check import random_messengers
 from tests.model_check.random_messengers import HEAD
 from tests.spec_files import load

@@ -12,8 +12,8 @@ import pytest
 
 from ionian import Scope, check, refine
 from ionian.cli.main import run
-from model_check.behaviour.trace import first_wrong_step
-from model_check.explore.check import ENGINES
+from ionian.model_check.explore.check import ENGINES
+from ionian.model_check.shared.running.trace import first_wrong_step
 from tests.model_check import token_history
 from tests.model_check.token_history import BlinkingLift, Counted, Fuse, Lift, LoggedLift, Token
 

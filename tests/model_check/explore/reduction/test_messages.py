@@ -13,20 +13,20 @@ import pytest
 from ionian import check
 from ionian.cli.common import settings_of
 from ionian.cli.main import run
-from model_check.explore import interpreter
-from model_check.explore.contract import Options, Outcome
-from model_check.explore.native.compiling.compiler import Entry
-from model_check.explore.native.compiling.runtime import TAG_SHIFT, same_but
-from model_check.explore.reduction import messages as eager
-from model_check.explore.reduction.messages import message_sets
-from model_check.explore.refine import refine
-from spec.consensus import Consensus
-from spec.language import IonianError, Protocol, Scope, State
-from spec.multi_paxos import MultiPaxos
-from spec.paxos import Paxos
-from spec.quorums import weighted
-from spec.raft import Raft
-from spec.replicated_log import ReplicatedLog
+from ionian.model_check.explore import interpreter
+from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.explore.native.compiling.compiler import Entry
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, same_but
+from ionian.model_check.explore.reduction import messages as eager
+from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.refine import refine
+from ionian.spec.abstract.consensus import Consensus
+from ionian.spec.abstract.replicated_log import ReplicatedLog
+from ionian.spec.language import IonianError, Protocol, Scope, State
+from ionian.spec.paxos import Paxos
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from ionian.spec.quorums import weighted
+from ionian.spec.raft import Raft
 from tests.spec_files import load
 from tests.tiers import long_except
 
@@ -34,7 +34,7 @@ MESSAGES = {"vote_requests", "vote_replies", "append_requests", "append_replies"
 SMALL = Scope(node=2, term=2, index=1, value=1)
 
 HANDOVER = """
-from spec.language import Map, Protocol, Scope, Set, Sort, action, invariant, record, require
+from ionian.spec.language import Map, Protocol, Scope, Set, Sort, action, invariant, record, require
 
 
 class Node(Sort):

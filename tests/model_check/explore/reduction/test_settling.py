@@ -4,10 +4,10 @@ import itertools
 
 import pytest
 
-from model_check.explore.check import check
-from model_check.prove.on_demand import prover
-from spec.language import Scope
-from spec.quorums import explicit
+from ionian.model_check.explore.check import check
+from ionian.model_check.prove.on_demand import prover
+from ionian.spec.language import Scope
+from ionian.spec.quorums import explicit
 from tests.model_check.explore.boxes import random_clusters as clusters
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
 from tests.model_check.explore.reduction.test_watching import STEPS

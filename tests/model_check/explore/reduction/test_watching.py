@@ -4,13 +4,13 @@ import itertools
 
 import pytest
 
-from model_check.explore.check import check
-from model_check.explore.contract import Options
-from model_check.explore.plan import plan
-from model_check.explore.reduction import findings, watching
-from model_check.explore.reduction.messages import MessageReduction, message_sets
-from model_check.explore.spelling.steps import respelled
-from spec.language import Scope
+from ionian.model_check.explore.check import check
+from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.plan import plan
+from ionian.model_check.explore.reduction import findings, watching
+from ionian.model_check.explore.reduction.messages import MessageReduction, message_sets
+from ionian.model_check.explore.spelling.steps import respelled
+from ionian.spec.language import Scope
 from tests.model_check.explore.boxes import random_clusters as clusters
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
 from tests.spec_files import load
@@ -105,7 +105,7 @@ def test_each_search_finds_a_run_to_two_messages(reduction, load_spec):
 
 
 ONE_VOTE = """
-from spec.raft import *
+from ionian.spec.raft import *
 
 class OneVote(Raft):
     @invariant

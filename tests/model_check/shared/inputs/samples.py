@@ -5,8 +5,8 @@ import json
 import re
 from pathlib import Path
 
-from model_check.histories import Register, check_history, read_history
-from model_check.traces.validate import check_trace
+from ionian.model_check.histories import Register, check_history, read_history
+from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.falsified_traces import read_lines
 from tests.model_check.traces.ionian_traces import HEADER, REPLICATION
 

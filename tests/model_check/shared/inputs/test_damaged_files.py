@@ -6,7 +6,7 @@ import re
 import pytest
 
 from ionian.cli.main import run
-from tests.model_check.behaviour.inputs.samples import LINES, LOGGED, OBJECTS, STORED, joined
+from tests.model_check.shared.inputs.samples import LINES, LOGGED, OBJECTS, STORED, joined
 
 JUNK = (
     *(

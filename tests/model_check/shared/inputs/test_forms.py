@@ -11,9 +11,9 @@ import sys
 import pytest
 
 from ionian.cli.main import run
-from model_check.behaviour.input_lines import InputError
-from model_check.traces.ionian.merge import merge
-from tests.model_check.behaviour.inputs.samples import (
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.traces.ionian.merge import merge
+from tests.model_check.shared.inputs.samples import (
     LINES,
     LOGGED,
     OBJECTS,

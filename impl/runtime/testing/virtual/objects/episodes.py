@@ -8,19 +8,19 @@ from functools import partial
 from random import Random
 from typing import cast
 
-from impl.runtime.client.client import Client
-from impl.runtime.errors import NotApplied, ReplicaError, described
-from impl.runtime.objects.access import Home
-from impl.runtime.objects.handles import Dict, Queue
-from impl.runtime.replica.settings import Options
-from impl.runtime.testing.real_run import Outcome
-from impl.runtime.testing.virtual.life import Computer, Life, World
-from impl.runtime.testing.virtual.loop import Stuck
-from impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
-from impl.runtime.testing.virtual.objects.judge import Judge
-from impl.runtime.testing.virtual.objects.shop import Shop, order_class
-from impl.runtime.testing.virtual.objects.workers import Place, Workers
-from impl.runtime.testing.virtual.store import VirtualStore
+from ionian.impl.runtime.client.client import Client
+from ionian.impl.runtime.errors import NotApplied, ReplicaError, described
+from ionian.impl.runtime.objects.access import Home
+from ionian.impl.runtime.objects.handles import Dict, Queue
+from ionian.impl.runtime.replica.settings import Options
+from ionian.impl.runtime.testing.real_run import Outcome
+from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.loop import Stuck
+from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
+from ionian.impl.runtime.testing.virtual.objects.judge import Judge
+from ionian.impl.runtime.testing.virtual.objects.shop import Shop, order_class
+from ionian.impl.runtime.testing.virtual.objects.workers import Place, Workers
+from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "crowd")
 _SECONDS = 3.0

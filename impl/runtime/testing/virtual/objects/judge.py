@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from impl.runtime.errors import NotApplied
-from impl.runtime.objects.access import Home
-from impl.runtime.objects.handles import Lock, Queue
-from impl.runtime.testing.virtual.life import World
+from ionian.impl.runtime.errors import NotApplied
+from ionian.impl.runtime.objects.access import Home
+from ionian.impl.runtime.objects.handles import Lock, Queue
+from ionian.impl.runtime.testing.virtual.life import World
 
 NAME = "work"
 """That of the workers' lock, and of their queue."""

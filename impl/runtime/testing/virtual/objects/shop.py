@@ -9,8 +9,8 @@ from functools import cache
 from random import Random
 from typing import Any
 
-from impl.runtime.machine.long_work import Copy, LongWork
-from impl.runtime.objects.store import Objects
+from ionian.impl.runtime.machine.long_work import Copy, LongWork
+from ionian.impl.runtime.objects.store import Objects
 
 
 @cache

@@ -10,12 +10,12 @@ from itertools import count
 from random import Random
 from typing import TypeVar
 
-from impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown
-from impl.runtime.objects.access import Home
-from impl.runtime.objects.handles import Lock, Queue
-from impl.runtime.testing.virtual.life import Life
-from impl.runtime.testing.virtual.objects.judge import NAME, Judge
-from impl.runtime.testing.virtual.objects.shop import draw_order
+from ionian.impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown
+from ionian.impl.runtime.objects.access import Home
+from ionian.impl.runtime.objects.handles import Lock, Queue
+from ionian.impl.runtime.testing.virtual.life import Life
+from ionian.impl.runtime.testing.virtual.objects.judge import NAME, Judge
+from ionian.impl.runtime.testing.virtual.objects.shop import draw_order
 
 T = TypeVar("T")
 

@@ -6,13 +6,13 @@ from collections.abc import Callable
 
 import numpy as np
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Word,
     generated,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,
     MOST_STEPS,
@@ -23,8 +23,14 @@ from model_check.explore.native.boxes.kernel.records import (
     Question,
     Short,
 )
-from model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, UNDEFINED, WORDS
-from model_check.explore.native.compiling.runtime import part_of
+from ionian.model_check.explore.native.compiling.kernel import (
+    FULL,
+    POSITION,
+    ROWS,
+    UNDEFINED,
+    WORDS,
+)
+from ionian.model_check.explore.native.compiling.runtime import part_of
 
 # Placeholders for the generated functions and constants (`../program.py`).
 own_steps: Callable[

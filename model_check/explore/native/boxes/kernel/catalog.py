@@ -8,12 +8,12 @@ messages. Its entry lists labels, each with up to 64 of the messages.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Int32,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     clear,
     end_of,
@@ -21,7 +21,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     intern,
     push,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     Arena,
     At,
     Box,
@@ -32,7 +32,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Table,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.values import (
     begin_label,
     end_label,
     kept_label,
@@ -42,7 +42,7 @@ from model_check.explore.native.boxes.kernel.values import (
     set_of,
     shared_of,
 )
-from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
 def catalog_of(dialect: Word) -> Word:

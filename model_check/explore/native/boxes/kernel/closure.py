@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     clear,
@@ -21,7 +21,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     push,
     sort_by_hash,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_ITEMS,
     MOST_WORDS,
     STEP_VIEW,
@@ -40,9 +40,9 @@ from model_check.explore.native.boxes.kernel.records import (
     Trouble,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.shadows import fates_of, shade, shadow_of
-from model_check.explore.native.boxes.kernel.steps import steps_of
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.shadows import fates_of, shade, shadow_of
+from ionian.model_check.explore.native.boxes.kernel.steps import steps_of
+from ionian.model_check.explore.native.boxes.kernel.values import (
     are_marked,
     begin_label,
     end_label,

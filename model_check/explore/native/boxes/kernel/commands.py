@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Int32,
     Word,
 )
-from model_check.explore.native.boxes.kernel.catalog import add_pages, catalog_of, read_row
-from model_check.explore.native.boxes.kernel.closure import advance, saturate
-from model_check.explore.native.boxes.kernel.cover import has_messages, rename_box
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.catalog import add_pages, catalog_of, read_row
+from ionian.model_check.explore.native.boxes.kernel.closure import advance, saturate
+from ionian.model_check.explore.native.boxes.kernel.cover import has_messages, rename_box
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     clear,
@@ -18,11 +18,17 @@ from model_check.explore.native.boxes.kernel.heap import (
     extend,
     push,
 )
-from model_check.explore.native.boxes.kernel.properties import flags_of
-from model_check.explore.native.boxes.kernel.records import Arena, At, Box, Item, Long, Short
-from model_check.explore.native.boxes.kernel.steps import steps_of, turn_to
-from model_check.explore.native.boxes.kernel.task import begin, list_exits, send, take_exit, work
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.properties import flags_of
+from ionian.model_check.explore.native.boxes.kernel.records import Arena, At, Box, Item, Long, Short
+from ionian.model_check.explore.native.boxes.kernel.steps import steps_of, turn_to
+from ionian.model_check.explore.native.boxes.kernel.task import (
+    begin,
+    list_exits,
+    send,
+    take_exit,
+    work,
+)
+from ionian.model_check.explore.native.boxes.kernel.values import (
     begin_label,
     first_message,
     kept_label,
@@ -38,7 +44,7 @@ from model_check.explore.native.boxes.kernel.values import (
     shared_image,
     shared_of,
 )
-from model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.compiling.runtime import copy_words
 
 
 class Command:

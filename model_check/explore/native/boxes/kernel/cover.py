@@ -11,11 +11,11 @@ from __future__ import annotations
 
 import numpy as np
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     end_of,
@@ -23,7 +23,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     has_bit,
     push,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_NODES,
     Arena,
     At,
@@ -34,9 +34,9 @@ from model_check.explore.native.boxes.kernel.records import (
     Short,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.shadows import shade, shadow_of
-from model_check.explore.native.boxes.kernel.steps import renew
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.shadows import shade, shadow_of
+from ionian.model_check.explore.native.boxes.kernel.steps import renew
+from ionian.model_check.explore.native.boxes.kernel.values import (
     is_subset,
     local_image,
     message_images,
@@ -45,7 +45,7 @@ from model_check.explore.native.boxes.kernel.values import (
     rename_messages,
     set_image,
 )
-from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
 def box_at(H: Array[Word], number: Word) -> Word:

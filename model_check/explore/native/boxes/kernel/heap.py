@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_ITEMS,
     Arena,
     At,
@@ -17,7 +17,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Trouble,
     Vector,
 )
-from model_check.explore.native.compiling.runtime import copy_words, mix
+from ionian.model_check.explore.native.compiling.runtime import copy_words, mix
 
 _ADDRESS_BITS = 33
 MOST_HEAP = 1 << _ADDRESS_BITS

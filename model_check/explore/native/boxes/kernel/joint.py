@@ -6,17 +6,17 @@ nodes keep only the local states whose views allowed the step. Nothing is approx
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.closure import (
+from ionian.model_check.explore.native.boxes.kernel.closure import (
     add_exit,
     add_transition,
     begin_exits,
     end_exits,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     clear,
@@ -30,12 +30,12 @@ from model_check.explore.native.boxes.kernel.heap import (
     push,
     sort_by_hash,
 )
-from model_check.explore.native.boxes.kernel.properties import (
+from ionian.model_check.explore.native.boxes.kernel.properties import (
     combinations,
     flags_of_steps,
     run_test,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_NODES,
     MOST_VIEWS,
     Arena,
@@ -54,8 +54,8 @@ from model_check.explore.native.boxes.kernel.records import (
     Vector,
     Way,
 )
-from model_check.explore.native.boxes.kernel.steps import label_of, steps_of, target_of
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.steps import label_of, steps_of, target_of
+from ionian.model_check.explore.native.boxes.kernel.values import (
     ask,
     first_message,
     kept_label,
@@ -67,7 +67,7 @@ from model_check.explore.native.boxes.kernel.values import (
     views_of,
     with_view,
 )
-from model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit
 
 _WORK_OF_A_STEP = 100
 

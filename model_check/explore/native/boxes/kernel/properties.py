@@ -7,13 +7,13 @@ of the box. Only the absence of a flag is remembered, since a sample may be the 
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Hash,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import add_bit, end_of, memo
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.heap import add_bit, end_of, memo
+from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,
     MOST_NODES,
@@ -29,14 +29,14 @@ from model_check.explore.native.boxes.kernel.records import (
     Test,
     Trouble,
 )
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.values import (
     ask,
     place,
     place_local,
     place_samples,
     views_of,
 )
-from model_check.explore.native.compiling.runtime import (
+from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     count_bits,
     lowest_bit,

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     clear,
@@ -14,7 +14,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     extend,
     has_bit,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     FATE_VIEW,
     Arena,
     At,
@@ -26,7 +26,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Short,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.values import (
     ask,
     first_message,
     message_of,
@@ -34,7 +34,7 @@ from model_check.explore.native.boxes.kernel.values import (
     place_message,
     views_of,
 )
-from model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.compiling.runtime import copy_words
 
 
 def fates_in(H: Array[Word], value: Word) -> Word:

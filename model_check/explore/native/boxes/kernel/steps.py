@@ -6,11 +6,11 @@ further one enables a joint action without its guards on other nodes.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     end_of,
@@ -18,7 +18,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     new_stamp,
     push,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_WORDS,
     Arena,
     At,
@@ -30,7 +30,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Step,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.values import (
+from ionian.model_check.explore.native.boxes.kernel.values import (
     ask,
     begin_label,
     end_label,
@@ -44,7 +44,7 @@ from model_check.explore.native.boxes.kernel.values import (
     place_message,
     shared_of,
 )
-from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 
 def turn_to(H: Array[Word], shared: Word) -> None:

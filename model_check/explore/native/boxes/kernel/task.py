@@ -6,18 +6,23 @@ uncovered then send rows to other shared values.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Int32,
     Word,
 )
-from model_check.explore.native.boxes.kernel.catalog import mail_of, read_row, write_row
-from model_check.explore.native.boxes.kernel.closure import saturate
-from model_check.explore.native.boxes.kernel.cover import box_at, is_covered, keep, rename_box
-from model_check.explore.native.boxes.kernel.heap import add_bit, clear, end_of, memo, push
-from model_check.explore.native.boxes.kernel.joint import list_joint_steps
-from model_check.explore.native.boxes.kernel.properties import flags_of
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.catalog import mail_of, read_row, write_row
+from ionian.model_check.explore.native.boxes.kernel.closure import saturate
+from ionian.model_check.explore.native.boxes.kernel.cover import (
+    box_at,
+    is_covered,
+    keep,
+    rename_box,
+)
+from ionian.model_check.explore.native.boxes.kernel.heap import add_bit, clear, end_of, memo, push
+from ionian.model_check.explore.native.boxes.kernel.joint import list_joint_steps
+from ionian.model_check.explore.native.boxes.kernel.properties import flags_of
+from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_NODES,
     VIOLATION,
@@ -32,10 +37,10 @@ from model_check.explore.native.boxes.kernel.records import (
     Table,
     Vector,
 )
-from model_check.explore.native.boxes.kernel.shadows import shade
-from model_check.explore.native.boxes.kernel.steps import turn_to
-from model_check.explore.native.boxes.kernel.values import orders_of
-from model_check.explore.native.compiling.runtime import copy_words, lowest_bit
+from ionian.model_check.explore.native.boxes.kernel.shadows import shade
+from ionian.model_check.explore.native.boxes.kernel.steps import turn_to
+from ionian.model_check.explore.native.boxes.kernel.values import orders_of
+from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 
 _MOST_COUNTED = 1 << 20
 _MOST_QUESTIONS = 100_000

@@ -6,11 +6,11 @@ Within a heap it has a number. An *order* is the number of a renaming; 0 changes
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.boxes.kernel.heap import (
+from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,
     clear,
@@ -23,7 +23,7 @@ from model_check.explore.native.boxes.kernel.heap import (
     new_stamp,
     push,
 )
-from model_check.explore.native.boxes.kernel.records import (
+from ionian.model_check.explore.native.boxes.kernel.records import (
     Arena,
     At,
     Box,
@@ -38,7 +38,7 @@ from model_check.explore.native.boxes.kernel.records import (
     Table,
     Trouble,
 )
-from model_check.explore.native.compiling.runtime import call_at, copy_words, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import call_at, copy_words, lowest_bit
 
 
 def ask(H: Array[Word], question: Word, first: Word, second: Word, third: Word) -> Word:

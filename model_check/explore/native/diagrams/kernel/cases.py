@@ -6,11 +6,11 @@ the first time, and no in a later run, and a trail keeps the states that fit all
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.diagrams.kernel.forks import (
     fork,
     is_flat,
     join,
@@ -18,7 +18,7 @@ from model_check.explore.native.diagrams.kernel.forks import (
     minus,
     row_at,
 )
-from model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -28,7 +28,7 @@ from model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     FULL,
     MOST_QUESTIONS,

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.compiling.runtime import copy_words
-from model_check.explore.native.diagrams.kernel.counting import answer, measure
-from model_check.explore.native.diagrams.kernel.forks import join, lies_in, meet, minus
-from model_check.explore.native.diagrams.kernel.heap import cleared, grow
-from model_check.explore.native.diagrams.kernel.parcels import admit, pack, unpack
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.diagrams.kernel.counting import answer, measure
+from ionian.model_check.explore.native.diagrams.kernel.forks import join, lies_in, meet, minus
+from ionian.model_check.explore.native.diagrams.kernel.heap import cleared, grow
+from ionian.model_check.explore.native.diagrams.kernel.parcels import admit, pack, unpack
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     Area,
     At,
@@ -21,7 +21,7 @@ from model_check.explore.native.diagrams.kernel.records import (
     Parcel,
     Table,
 )
-from model_check.explore.native.diagrams.kernel.steps import (
+from ionian.model_check.explore.native.diagrams.kernel.steps import (
     advance,
     changed_levels,
     discover,

@@ -5,11 +5,11 @@ If a count may not fit into a word, Python asks for its remainders by several mo
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.diagrams.kernel.forks import (
     aligned,
     child_at,
     children_of,
@@ -17,7 +17,7 @@ from model_check.explore.native.diagrams.kernel.forks import (
     local_at,
     width_of,
 )
-from model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -29,7 +29,7 @@ from model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,

@@ -6,12 +6,12 @@ is done once for each partition, and a fork costs only as much as it has childre
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.compiling.runtime import copy_words
-from model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -22,7 +22,7 @@ from model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,

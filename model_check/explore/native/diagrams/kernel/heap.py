@@ -6,12 +6,12 @@ every loop ends soon.
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.compiling.runtime import copy_words
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     ADDRESS_BITS,
     Area,
     At,

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.compiling.runtime import copy_words, count_bits
-from model_check.explore.native.diagrams.kernel.counting import below, forks_of
-from model_check.explore.native.diagrams.kernel.forks import fork, join, local_at, width_of
-from model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.compiling.runtime import copy_words, count_bits
+from ionian.model_check.explore.native.diagrams.kernel.counting import below, forks_of
+from ionian.model_check.explore.native.diagrams.kernel.forks import fork, join, local_at, width_of
+from ionian.model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -20,7 +20,7 @@ from model_check.explore.native.diagrams.kernel.heap import (
     recall,
     remember,
 )
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     FULL,
     MOST_LEVELS,
@@ -31,7 +31,11 @@ from model_check.explore.native.diagrams.kernel.records import (
     Memo,
     Parcel,
 )
-from model_check.explore.native.diagrams.kernel.steps import changed_levels, number_of, write_after
+from ionian.model_check.explore.native.diagrams.kernel.steps import (
+    changed_levels,
+    number_of,
+    write_after,
+)
 
 
 def pack(H: Array[Word], states: Word, effect: Word) -> Word:

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
-from model_check.explore.kernel_types import (
+from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit, part_of
-from model_check.explore.native.diagrams.kernel.cases import touches
-from model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.compiling.runtime import (
+    copy_words,
+    count_bits,
+    lowest_bit,
+    part_of,
+)
+from ionian.model_check.explore.native.diagrams.kernel.cases import touches
+from ionian.model_check.explore.native.diagrams.kernel.forks import (
     child_at,
     fork,
     is_flat,
@@ -18,7 +23,7 @@ from model_check.explore.native.diagrams.kernel.forks import (
     row_at,
     width_of,
 )
-from model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -30,7 +35,7 @@ from model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,
