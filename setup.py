@@ -1,28 +1,87 @@
-"""The optional compilation of the Raft core: `IONIAN_COMPILE=1 pip install .` (docs/raft-core.md).
+"""Builds the one package `ionian` from six folders; ARCHITECTURE.md explains it.
 
-All else is in pyproject.toml.
+`IONIAN_COMPILE=1 pip install .` also compiles the Raft core (docs/raft-core.md).
 """
 
 import os
+import shutil
+from contextlib import suppress
 from pathlib import Path
 
-from setuptools import setup
+from setuptools import Extension, find_packages, setup
+from setuptools.command.build_py import build_py
 
+FOLDERS = ("spec", "impl", "model_check", "proofs", "conformance")
 COMPILE = os.environ.get("IONIAN_COMPILE") == "1"
 
+# Python runs this line when it starts. It imports nothing until a program asks for a former name.
+# If that finds a clone of an earlier release, which has no such finder, Python goes on as usual.
+AT_STARTUP = (
+    "import sys; sys.meta_path.insert(0, type('IonianAtStartup', (), {'find_spec': "
+    "lambda name, path=None, target=None: finder.FormerNames.find_spec(name, path) "
+    f"if name in {FOLDERS} and (finder := vars(__import__('ionian')).get('_finder')) "
+    "else None}))"
+)
 
-def extensions():
+
+class Build(build_py):
+    """Also writes `ionian.pth`."""
+
+    def run(self) -> None:
+        """Put the file at the top of the wheel."""
+        super().run()
+        top, lines = Path(self.build_lib), [AT_STARTUP]
+        if self.editable_mode:
+            top = Path(self.get_finalized_command("install").install_lib)
+            lines.append(str(link_for_type_checkers()))
+        else:
+            for folder in FOLDERS:  # the build of an earlier release may have left them here
+                shutil.rmtree(top / folder, ignore_errors=True)
+        (top / "ionian.pth").write_text("\n".join(lines) + "\n")
+
+
+def link_for_type_checkers() -> Path:
+    """Give a clone the shape of the installed package, and return the folder that leads to it.
+
+    Python never follows these links, so Ionian also runs where none can be made.
+    """
+    types = Path(".types").absolute()
+    links = {Path("ionian", folder): Path("..", folder) for folder in FOLDERS}
+    links[types / "ionian-stubs"] = Path("..", "ionian")
+    for link, target in links.items():
+        with suppress(OSError):
+            link.parent.mkdir(exist_ok=True)
+            link.symlink_to(target, target_is_directory=True)
+    return types
+
+
+def packages() -> list[str]:
+    """The installed names of all packages."""
+    found = find_packages(include=[f"{folder}*" for folder in ("ionian", *FOLDERS)])
+    return sorted({name if name.startswith("ionian") else f"ionian.{name}" for name in found})
+
+
+def extensions() -> list[Extension]:
     """The modules of the Raft core, as extensions in C."""
     try:
         from mypyc.build import mypycify  # noqa: PLC0415  # needed for this alone
     except ImportError:  # pip is only asking what the build needs
         return []
-    modules = [
-        str(path) for path in sorted(Path("impl/raft").glob("*.py")) if path.name != "__init__.py"
-    ]
-    return mypycify(modules, opt_level="3")
+    # mypyc takes the name of a module from its path.
+    stage = Path("build", "core")
+    shutil.rmtree(stage, ignore_errors=True)
+    core = shutil.copytree("impl/raft", stage / "ionian" / "impl" / "raft")
+    for package in core.parents[:2]:
+        (package / "__init__.py").touch()
+    modules = [str(path) for path in sorted(core.glob("*.py")) if path.name != "__init__.py"]
+    options = ["--config-file=", "--strict"]
+    return mypycify([*options, *modules], opt_level="3", group_name="ionian.impl.raft")
 
 
 setup(
-    setup_requires=["mypy>=1.15,<3"] if COMPILE else [], ext_modules=extensions() if COMPILE else []
+    packages=packages(),
+    package_dir={"ionian": "ionian"} | {f"ionian.{folder}": folder for folder in FOLDERS},
+    cmdclass={"build_py": Build},
+    setup_requires=["mypy>=1.15,<3"] if COMPILE else [],
+    ext_modules=extensions() if COMPILE else [],
 )

@@ -22,7 +22,8 @@ from typing import Any, Self
 import psutil
 
 from benchmarks.page import ROOT, BenchmarkError
-from ionian import Replica, Status
+from impl.runtime.replica.replica import Replica  # only this name leads to a release's code
+from impl.runtime.replica.status import Status
 from ionian.impl.runtime.testing.ports import reserve_address
 
 COMMAND = b"sixteen bytes..."
@@ -166,9 +167,6 @@ class Cluster(ExitStack):
         if self._of_release:
             with tarfile.open(_ARCHIVE) as archive:
                 archive.extractall(self.root / RELEASE, filter="data")
-            # The children import this module too, and the archive lacks what it needs for ports.
-            testing = Path("impl", "runtime", "testing")
-            (self.root / RELEASE / testing).symlink_to(ROOT / testing)
         self._pipes: dict[int, Connection] = {}
         self._processes: dict[int, multiprocessing.Process] = {}
         for node in self.members:

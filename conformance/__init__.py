@@ -8,22 +8,21 @@ installed command needs it.
 
 `campaign.py` goes through the seeds. Three folders do its three jobs, for any protocol:
 
-- `making/` makes runs: random and scripted ones.
-- `judging/` judges each event by the spec, and each cluster by whether it serves its clients.
-- `explaining/` shortens a run that fails, and says why it fails.
+- `scenarios/` makes runs: random and scripted ones.
+- `judges/` judges each event by the spec, and each cluster by whether it serves its clients.
+- `counterexamples/` shortens a run that fails, and says why it fails.
 
 `raft/`, `paxos/` and `multi_paxos/` have what is special to a protocol, above all its mapping.
-`code_proofs.py` lists the proofs of the code, which stand in `raft/proof/` and `paxos/proof/`.
+`code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.
 `against/` checks a refactor against a git revision.
-`own_raft/` runs a user's Raft. `former_names.py` keeps the former paths of modules working.
+`own_raft/` runs a user's Raft.
 """
 
-import sys
 import time
 
-from ionian.conformance.former_names import FormerNames
+from ionian.former.names import yield_name
+
+yield_name(__name__)
 
 IMPORTED_AT = time.time()
 """A file that was saved later may differ from the code that this process runs."""
-
-sys.meta_path.append(FormerNames())

@@ -21,6 +21,7 @@ from ionian.conformance.raft.scenarios import RUNS as RAFT
 from ionian.conformance.scenarios.limits import fixed_numbers
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
+from ionian.folders import path_of
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
 from ionian.model_check.shared.verdicts.verdict import Judged
@@ -116,7 +117,7 @@ class Campaign(Judged):
     @property
     def spec_file(self) -> str:
         """The file of the spec."""
-        return self.subject.spec.__module__.replace(".", "/") + ".py"
+        return path_of(self.subject.spec.__module__) + ".py"
 
     @property
     def verdict(self) -> str:

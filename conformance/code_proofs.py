@@ -41,13 +41,13 @@ def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
         raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
     if members and name != "raft":
         raise IonianError(f"the members of {name} never change; only raft has such a proof")
-    import_module(f"impl.{name}")  # an error in the code is not one of the proof
+    import_module(f"ionian.impl.{name}")  # an error in the code is not one of the proof
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
             changing = import_module("ionian.proofs.code.raft.members.obligations")
             found: Subject = changing.subject(nodes) if members else changing.whole()
         else:
-            found = import_module(f"conformance.{name}.proof.obligations").subject(nodes)
+            found = import_module(f"ionian.proofs.code.{name}.obligations").subject(nodes)
     except (ImportError, AttributeError, NameError, TypeError) as error:
         return _unreadable(name, nodes, unfit(error))
     return found
@@ -59,7 +59,7 @@ def _unreadable(name: str, nodes: int, doubt: Undecided) -> Subject:
     def prepare() -> NoReturn:
         raise doubt
 
-    return Subject(name, f"impl.{name}", nodes, [Obligation("the import", 1, prepare)])
+    return Subject(name, f"ionian.impl.{name}", nodes, [Obligation("the import", 1, prepare)])
 
 
 def prove_code(

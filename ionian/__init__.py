@@ -15,15 +15,19 @@ Also in this folder:
 - `explorer/`: the pages in the browser.
 - `serve/`: etcd's API on a replica.
 - `objects.py`: the public names of the ready objects on a replica.
+- `shipped_proofs/`: what commands and pages need to find, show and inherit the proofs.
+- `generate/`: the programs that write pages and ledgers.
+- `folders.py`: finds `spec/` and the other four folders, as `ionian.spec` and so on.
 - `former/`: the commands, options and names of earlier releases.
 """
 
 from __future__ import annotations
 
 import importlib
-import importlib.util
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
+
+from ionian.folders import FOLDERS
+from ionian.former.names import finder as _finder
 
 if TYPE_CHECKING:
     from ionian.conformance.own_raft.harness.node import AsyncNode as AsyncNode
@@ -67,6 +71,8 @@ if TYPE_CHECKING:
     from ionian.report.proving import prove_impl as prove_impl
     from ionian.report.testing import assert_holds as assert_holds
     from ionian.spec.language import *  # noqa: F403  # everything that a protocol needs
+
+_finder.install()  # `ionian.pth` looks for this name
 
 _PLACES = {
     "assert_holds": "ionian.report.testing",
@@ -128,13 +134,13 @@ def __getattr__(name: str) -> Any:
     if name == "main":  # the script of an earlier `pip install -e` calls it
         return importlib.import_module("ionian.__main__").main
     if name == "__version__":
-        return importlib.import_module("model_check").__version__
+        return importlib.import_module("ionian.model_check").__version__
     if name.startswith("__") and name != "__all__":
         raise AttributeError(name)
+    if name in FOLDERS:
+        return importlib.import_module(f"ionian.{name}")
     if name in _RUNTIME:
-        check_packages(only="impl")
         return getattr(importlib.import_module(_RUNTIME[name]), name)
-    check_packages()
     if name in _OWN_RAFT:
         return getattr(importlib.import_module(_OWN_RAFT[name]), name)
     names = [*_PLACES, *importlib.import_module("ionian.spec.language").__all__]
@@ -148,23 +154,4 @@ def __getattr__(name: str) -> Any:
 
 
 def check_packages(only: str | None = None) -> None:
-    """Raise ImportError if a user's package hides Ionian's package of the same name."""
-    for package, part in (
-        ("spec", "language"),
-        ("impl", "raft"),
-        ("proofs", "raft.py"),
-        ("conformance", "raft"),
-        ("model_check", "explore"),
-    ):
-        if only not in (None, package):
-            continue
-        found = importlib.util.find_spec(package)
-        where = (
-            [] if found is None else list(found.submodule_search_locations or [str(found.origin)])
-        )
-        if not any((Path(folder) / part).exists() for folder in where):
-            hidden = ", ".join(where) or "nothing: is Ionian installed?"
-            raise ImportError(
-                f"Ionian needs its package `{package}`, and Python finds {hidden}; "
-                "rename yours, or run from another folder"
-            )
+    """Do nothing. Earlier programs call this, but no package of a user can hide Ionian's."""

@@ -10,11 +10,10 @@
 - `traces`: did an implementation follow the rules of Raft?
 - `histories`: are the answers to clients linearizable?
 - `tla`: the spec as a TLA+ module.
-- `behaviour`: what they share.
-- `native.py`, `linearizability.py`: the former names of two folders.
+- `shared`: what they share.
 
 `infer` uses `prove`, `prove` uses `bounded`, `bounded` uses `explore`, and all but `histories` use
-`behaviour`. Engines know `spec`, but neither `proofs` nor `impl`.
+`shared`. Engines know `spec`, but neither `proofs` nor `impl`.
 
 Tests compare the engines on the shipped protocols and on random ones: same enabled actions, same
 successors, same counts. Where two differ, CPython is right. An engine reads the IR and never
@@ -22,16 +21,9 @@ decides by a place in the source, because an engine that knows more than the IR 
 others.
 """
 
-from importlib import import_module
+from ionian.former.names import yield_name
 
-__version__ = "0.3.0"
+yield_name(__name__)
+
+__version__ = "0.4.0"
 """Ionian's version. The metadata of an editable install would not follow a `git pull`."""
-
-__all__ = ["Result", "Simulation", "Trace", "assert_holds", "check", "simulate", "state_graph"]
-
-
-def __getattr__(name: str) -> object:
-    """The names that an earlier release exported here. Import them from `ionian`."""
-    if name not in __all__:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(import_module("ionian"), name)

@@ -1,46 +1,29 @@
-"""Why Voting, Paxos, Multi-Paxos and Raft are safe for clusters of any size.
+"""Why Raft, Paxos and their code are safe for clusters of any size.
 
-Each lemma gives its reason in words, and Z3 checks it.
+`README.md` leads to every proof. `trusted-base.md` says what one has to believe.
+
+- `raft/`, `paxos/`: each has its argument in `README.md`, and its lemmas beside it.
+- `code/`: the invariants of `impl/raft` and `impl/paxos`, and what is claimed of each call.
+- `_records/`: what programs have found, for other programs.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves
-them. The safety properties follow. `README.md` explains the lemmas of Raft; `trusted-base.md` says
-what one has to believe. `code.md` says how the code is proved. How the solver is used stands in
-`model_check/prove`.
+them. The safety properties follow. How the solver is used stands in `model_check/prove`.
 
-Raft's proof adds history variables (`raft_history.py`): all votes, the log of each term's leader,
-acknowledgements, commitments. No guard and no other variable may read them, and the parser checks
-this. So the protocol is still that of `spec/raft.py`.
-
-Beside each proof lies its ledger, `raft.ledger.json` for `raft.py`. It records which lemmas each
-obligation uses. `ionian prove` uses it only to decide what to try first: every obligation is
-discharged again in every run. `python -m ionian.generate.ledger raft` writes it anew, with as few lemmas as
-possible. It also writes `raft.steps.json`: for each lemma that is needed, a step that goes wrong
-without it.
-
-Also in this folder:
-
-- `voting.py`, `paxos.py`, `multi_paxos.py`: the lemmas of Voting, Paxos and Multi-Paxos.
-- `raft_logs.py`: Raft's lemmas about votes and logs.
-- `deployed_raft.py`, `any_raft.py`: the proofs of the specs that code and traces are compared with.
-  Their lemmas stand in `deployed/`.
-- `durable_raft.py`: the proof of Raft with disks, on which the proof of the code rests. Its lemmas
-  stand in `durable/`.
-- `inherited.py`: gives these lemmas to a subclass of a shipped spec.
-- `ledger.py`, `study.py`, `second_solver.py`: write the ledgers and the pages of this folder.
-- `catalogue.py`: what a page of lemmas says, here and in the browser.
-- `progress/`: why Paxos, Multi-Paxos and Raft make progress.
-- `properties/`: the argument for each property, and runs that break it.
-- `named.py`: takes the names of `--lemma` and `--without` in any spelling.
-- `rules/`: each rule in the paper, the spec, the code and the proof.
-- `examples.py`: shows that the lemmas exclude no action.
+A proof's ledger records which lemmas each obligation uses. `ionian prove` uses it only to decide
+what to try first: every obligation is discharged again in every run.
+`python -m ionian.generate.ledger raft` writes it anew, with as few lemmas as possible. It also
+writes, for each lemma that is needed, a step that goes wrong without it.
 """
 
 from __future__ import annotations
 
 import importlib
 
+from ionian.former.names import yield_name
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Protocol, SpecError
+
+yield_name(__name__)
 
 OF_THE_PAPERS = {"paxos": "PaxosProof", "raft": "RaftProof", "voting": "VotingProof"}
 """The proofs of the protocols as their papers give them."""
@@ -51,14 +34,28 @@ SHIPPED = OF_THE_PAPERS | {
     "durable-raft": "DurableRaftProof",
     "multi-paxos": "MultiPaxosProof",
 }
-"""The shipped proofs: the spec's name, and the class in the module of that name."""
+"""The shipped proofs: the spec's name, and the class."""
+
+HOMES = {
+    "raft": "raft",
+    "deployed-raft": "raft/deployed",
+    "any-raft": "raft/any_raft",
+    "durable-raft": "raft/durable",
+    "paxos": "paxos",
+    "voting": "paxos/voting",
+    "multi-paxos": "paxos/multi_paxos",
+}
+"""The folder of each proof. It has `proof.py`, and the page `lemmas.md`."""
+
+
+def module_of(name: str) -> str:
+    """The module with the class of a shipped proof."""
+    return f"ionian.proofs.{HOMES[name].replace('/', '.')}.proof"
 
 
 def shipped_proof(name: str) -> type[Protocol]:
     """The protocol, with its lemmas, of a shipped proof; KeyError for another name."""
-    found: type[Protocol] = getattr(
-        importlib.import_module(f"proofs.{name.replace('-', '_')}"), SHIPPED[name]
-    )
+    found: type[Protocol] = getattr(importlib.import_module(module_of(name)), SHIPPED[name])
     return found
 
 

@@ -7,22 +7,12 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable
-from functools import cache
 
 from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.counted_quorums import majorities, of_size
 from ionian.spec.language.errors import ScopeError
 
-
-@cache
-def majorities(size: int) -> tuple[frozenset[int], ...]:
-    """All sets of just over half the members."""
-    return tuple(frozenset(c) for c in itertools.combinations(range(size), size // 2 + 1))
-
-
-@cache
-def of_size(count: int) -> QuorumSystem:
-    """All sets of so many members."""
-    return cache(lambda size: tuple(map(frozenset, itertools.combinations(range(size), count))))
+__all__ = ["explicit", "majorities", "of_size", "symmetric", "weighted"]
 
 
 def weighted(weights: Iterable[int]) -> QuorumSystem:

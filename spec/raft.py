@@ -713,7 +713,7 @@ class Raft(Protocol):
 
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether supporters are a quorum."""
-        # In Figure 2 all nodes have the same quorums. `spec/raft_family/members.py` replaces this method.
+        # In Figure 2 all nodes have the same quorums. `members.py` replaces this method.
         return is_quorum(supporters, Node)
 
     # --- Refinement

@@ -11,9 +11,8 @@ from types import ModuleType
 import pytest
 from hypothesis import settings
 
-sys.path.insert(0, str(Path(__file__).parent))
-from spec_files import load
-from tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
+from tests.spec_files import load
+from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
 
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.

@@ -5,7 +5,7 @@ from tests.tiers import ROOT, knows_the_inside, looks_inside, may_depend_on_the_
 
 
 def test_tests_that_plant_mistakes_are_not_in_the_first_tier():
-    for name in ("proof/test_mistakes", "against/test_behaviour", "test_mutants"):
+    for name in ("../proofs/code/test_mistakes", "against/test_behaviour", "test_mutants"):
         assert knows_the_inside(ROOT / f"tests/conformance/{name}.py")
     safety = ROOT / "tests/impl/paxos/test_safety.py"
     assert may_depend_on_the_inside(safety, patches=True)

@@ -26,15 +26,22 @@ _INSIDERS = (
     "tests/proofs/test_rule_cards.py",
 )
 _CORE = r"(?:raft|paxos|multi_paxos)\b"
-_USES_A_CORE = re.compile(rf'^from impl(?:\.| import .*\b){_CORE}|"impl\.{_CORE}', re.MULTILINE)
+_USES_A_CORE = re.compile(
+    rf'^from ionian\.impl(?:\.| import .*\b){_CORE}|"ionian\.impl\.{_CORE}', re.MULTILINE
+)
 _HELPERS = re.compile(r"^from (tests[\w.]*) import (.*)", re.MULTILINE)
-_IMPORTS = re.compile(rf"^from impl\.({_CORE})([\w.]*) import (\([^)]*|[^#\n]*)", re.MULTILINE)
+_IMPORTS = re.compile(
+    rf"^from ionian\.impl\.({_CORE})([\w.]*) import (\([^)]*|[^#\n]*)", re.MULTILINE
+)
 _LOOKS_INSIDE = re.compile(
     r"\._[A-Za-z]|\.progress\[|\.followers\b|\.read_lease\.|\.voters\.\w"
     r"|\.log\.(?!first_index|last_index|last_term|entries)"  # the checker needs these four
 )
-_PROOF = rf"conformance\.{_CORE}\.proof"
-_IMPORTS_LATE = re.compile(rf"^ +from (impl\.{_CORE}\.|tests\.conformance|{_PROOF})", re.MULTILINE)
+_PROOF = r"ionian\.proofs\.code"
+_IMPORTS_LATE = re.compile(
+    rf"^ +from (ionian\.impl\.{_CORE}\.|tests\.conformance|tests\.proofs\.code|{_PROOF})",
+    re.MULTILINE,
+)
 
 
 @cache

@@ -167,7 +167,7 @@ def _imports(node: ast.stmt, modules: frozenset[str]) -> Iterator[tuple[str, str
     if not isinstance(node, ast.Import | ast.ImportFrom):
         return
     source = getattr(node, "module", "") or ""
-    is_known = source in modules or not source.startswith(("impl", "__future__"))
+    is_known = source in modules or not source.startswith(("ionian", "impl", "__future__"))
     if is_known and all(alias.name.isidentifier() and not alias.asname for alias in node.names):
         yield from ((alias.name, f"{getattr(node, 'level', 0)} {source}") for alias in node.names)
 

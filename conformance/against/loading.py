@@ -10,11 +10,13 @@ import sys
 import tempfile
 import weakref
 from collections.abc import Mapping, Sequence
+from functools import partial
 from importlib.abc import Loader
 from importlib.machinery import ModuleSpec
 from pathlib import Path
 from types import ModuleType
 
+import ionian
 from ionian.conformance.against.probes import Probes
 from ionian.conformance.against.revision import Files
 
@@ -40,7 +42,7 @@ class Copy(Loader):
 
     def _name_of(self, module: str) -> str:
         """The name of a module of `impl` in this copy."""
-        top, dot, rest = module.partition(".")
+        top, dot, rest = module.removeprefix("ionian.").partition(".")
         return f"{self._name}{dot}{rest}" if top == "impl" else module
 
     def module(self, name: str) -> ModuleType:
@@ -49,7 +51,7 @@ class Copy(Loader):
 
     def as_written(self, text: str) -> str:
         """The text of an error, without the name and the folder of this copy."""
-        return text.replace(f"{self._folder}/", "").replace(self._name, "impl")
+        return text.replace(f"{self._folder}/", "").replace(self._name, "ionian.impl")
 
     def _import(
         self,
@@ -59,7 +61,13 @@ class Copy(Loader):
         fromlist: Sequence[str] = (),
         level: int = 0,
     ) -> ModuleType:
-        return __import__(name if level else self._name_of(name), globals, locals, fromlist, level)
+        own = name if level else self._name_of(name)
+        found = __import__(own, globals, locals, fromlist, level)
+        if not level and (name if fromlist else name.partition(".")[0]) == "ionian":
+            # The statement goes on with `ionian.impl`, which must be this copy.
+            found = ModuleType("ionian")
+            vars(found).update(impl=self.module("impl"), __getattr__=partial(getattr, ionian))
+        return found
 
     # --- What Python's import system calls
 

@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from ionian.folders import path_of
 from ionian.impl.host.events import BeginWrite, Compact, Deliver, Event, FinishWrite, Tick
 from ionian.impl.host.host import Host
 
@@ -133,7 +134,7 @@ def _plain(thing: object, renamed: Callable[[str], str]) -> object:
         return [_plain(item, renamed) for item in thing]
     if isinstance(thing, dict):
         return {key: _plain(item, renamed) for key, item in thing.items()}
-    if not isinstance(thing, Exception) and not type(thing).__module__.startswith("impl"):
+    if not isinstance(thing, Exception) and not path_of(type(thing).__module__).startswith("impl"):
         return thing
     found = {renamed(name): _plain(value, renamed) for name, value in fields_of(thing).items()}
     return _Record(renamed(type(thing).__name__), found)

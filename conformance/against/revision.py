@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 import subprocess
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -14,8 +15,9 @@ from ionian.spec.language import IonianError
 Files: TypeAlias = Mapping[str, bytes]
 """The content of each file, by a path such as `impl/raft/log.py`."""
 
-_FOLDERS = ("impl", "conformance", "spec")
+_FOLDERS = ("impl", "conformance", "spec", "proofs/code")
 """The code, and what judges it."""
+_BARE_IMPORT = re.compile(rb"^( *from )(?=impl[. ])", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -44,6 +46,9 @@ def read_revision(root: Path, name: str) -> Revision:
         if path.endswith(b".py"):
             blobs[path.decode(errors="surrogateescape")] = head.split()[-1]
     contents = _contents(root, list(blobs.values()))
+    if not _output(root, "ls-tree", commit, "--", "ionian/folders.py"):
+        # Before 0.4.0, imports lacked this prefix. That is no change of the code.
+        contents = [_BARE_IMPORT.sub(rb"\1ionian.", content) for content in contents]
     return Revision(name, commit, dict(zip(blobs, contents, strict=True)))
 
 

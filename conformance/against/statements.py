@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from ionian.conformance.against.revision import Files
+from ionian.folders import path_of
 from ionian.spec.language import IonianError
 
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
@@ -69,7 +70,7 @@ class Version:
     def __init__(self, files: Files, package: str, label: str) -> None:
         self.files = files
         self.trees: dict[str, ast.Module] = {}
-        folder = package.replace(".", "/")
+        folder = path_of(package)
         host = f"impl/host/{package.rpartition('.')[2]}_host.py"
         due = [file for file in files if file.startswith(f"{folder}/") or file == host]
         while due:
@@ -159,7 +160,7 @@ def last_name(node: ast.AST) -> str:
 
 def module_of(file: str) -> str:
     """The name under which Python imports a file."""
-    return file.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
+    return "ionian." + file.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
 
 
 def _parse(content: bytes, file: str, label: str) -> ast.Module:
@@ -178,7 +179,7 @@ def _imported_files(tree: ast.Module, files: Files) -> Iterator[str]:
         else:
             continue
         for modules in choices:
-            stems = [module.replace(".", "/") for module in modules]
+            stems = [path_of(module) for module in modules]
             paths = [f"{stem}{end}" for stem in stems for end in (".py", "/__init__.py")]
             yield from [path for path in paths if path in files][:1]
 

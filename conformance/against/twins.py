@@ -18,6 +18,7 @@ from ionian.conformance.scenarios.lax import Advance, relaxed
 from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
 from ionian.conformance.scenarios.play import Play
 from ionian.conformance.scenarios.quorums import Weighted
+from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
 from ionian.impl.host.host import CommandLog, Host, StateMachine
@@ -55,7 +56,8 @@ class OldCode:
         }
         """The old class for each kind of event."""
         self.events[Advance] = Advance
-        self._simulated = copy.module("ionian.impl.simulation.cluster").Cluster
+        simulation = copy.module("ionian.impl.simulation.cluster")
+        self._simulated = getattr(simulation, "SimulatedCluster", None) or simulation.Cluster
         self._quorums = copy.module("ionian.impl.paxos.quorums")
         self._new_package = package
 
@@ -78,7 +80,7 @@ class OldCode:
         if isinstance(value, list):
             return value[:]
         kind: type = type(value)
-        if not kind.__module__.startswith("impl"):
+        if not path_of(kind.__module__).startswith("impl"):
             return value
         make = getattr(self._copy.module(kind.__module__), self.old_name(kind.__name__))
         parts = {self.old_name(name): self.rebuilt(part) for name, part in fields_of(value).items()}

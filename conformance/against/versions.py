@@ -8,7 +8,6 @@ import sys
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property
-from importlib import import_module
 from pathlib import Path
 
 from ionian.conformance import IMPORTED_AT
@@ -20,15 +19,16 @@ from ionian.conformance.against.revision import Files, Revision, read_working_tr
 from ionian.conformance.against.statements import Version, module_of
 from ionian.conformance.against.twins import OldCode
 from ionian.conformance.scenarios.runs import Runs
+from ionian.folders import FOLDERS, folder_of, path_of
 from ionian.spec.language import IonianError
 
-_JUDGE = ("conformance", "impl", "model_check", "proofs", "spec")
+_AROUND = ("conformance", "impl", "proofs/code")
 _IN_NO_RUN = ("impl/runtime/", "impl/latency/")
 
 
 def root() -> Path:
     """The folder from which Python imports `impl`."""
-    return Path(import_module("impl").__path__[0]).parent
+    return folder_of("impl").parent
 
 
 class Versions:
@@ -125,7 +125,7 @@ class Versions:
         for file in (*sorted(self.new.trees), *self.judge):
             package, _, rest = file.partition("/")
             with suppress(OSError):
-                found[file] = Path(import_module(package).__path__[0], rest).stat().st_mtime
+                found[file] = (folder_of(package) / rest).stat().st_mtime
         return {file: saved for file, saved in found.items() if saved > IMPORTED_AT}
 
     def imports_other_code(self) -> bool:
@@ -136,7 +136,8 @@ class Versions:
                 modules += [alias.name for alias in node.names]
             elif isinstance(node, ast.ImportFrom) and not node.level:
                 modules.append(node.module or "")
-        return not {m.partition(".")[0] for m in modules} <= {*_JUDGE, *sys.stdlib_module_names}
+        folders = {path_of(module).partition("/")[0] for module in modules}
+        return not folders <= {*FOLDERS, *sys.stdlib_module_names}
 
     def is_on_disk(self) -> bool:
         """Whether the working tree still has the new version."""
@@ -150,8 +151,8 @@ class Versions:
     def judge(self) -> Files:
         """All other files that can take part in a run, from where Python imports them."""
         found = {}
-        for package in _JUDGE:
-            folder = Path(import_module(package).__path__[0])
+        for package in FOLDERS:
+            folder = folder_of(package)
             for path in sorted([*folder.rglob("*.py"), *folder.rglob("routes.json")]):
                 file = path.relative_to(folder.parent).as_posix()
                 if (
@@ -165,5 +166,5 @@ class Versions:
     def judge_reads(self, name: str) -> bool:
         """Whether the code around the nodes may use an attribute or a function of this name."""
         use = re.compile(rb"""[."']%s\b""" % name.encode())
-        around = [text for f, text in self.judge.items() if f.startswith(("conformance", "impl"))]
+        around = [text for f, text in self.judge.items() if f.startswith(_AROUND)]
         return any(map(use.search, around))

@@ -11,8 +11,8 @@ fails, a small search looks for other steps (`search.py`). Each one is taken und
 guards. So a wrong guess can cause a false alarm, but never hide an error.
 
 **Only what can have changed is compared.** An event at a node changes this node and the messages.
-So does a step of the spec. `model_check/shared/running/effects.py` reads that off the spec, and tests
-check it.
+So does a step of the spec. `model_check/shared/running/effects.py` reads that off the spec, and
+tests check it.
 
 **Reads** (`reads.py`). The index at which a read is answered covers everything that was committed
 when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi_paxos/reads.py`).
@@ -22,8 +22,8 @@ when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi
 
 **Progress** (`progress.py`). At the end of most runs, the faults stop, except a few. A cluster that
 then does not serve its clients is stuck. This test stands in for liveness properties.
-The judge is that of `impl/progress_judge`. `world.py` has the faults, `subject.py` lets time pass in
-them, and `driven.py` lists what that needs of a cluster.
+The judge is that of `impl/progress_judge`. `world.py` has the faults, `subject.py` lets time pass
+in them, and `driven.py` lists what that needs of a cluster.
 
 What is found is a record of `violation.py`. `describe.py` puts events in words, `views.py` nodes.
 """

@@ -17,6 +17,7 @@ from ionian.conformance.judges.violation import (
     Difference,
     RefinementViolation,
 )
+from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.running.effects import place_of_change
@@ -51,7 +52,7 @@ class Unreadable(IonianError):
         super().__init__(
             f"{type(error.obj).__name__} has no attribute `{error.name}`, which the checker reads. "
             "Restore it, or add a property of this name. "
-            f"{contract.__name__} in {contract.__module__.replace('.', '/')}.py lists all that the "
+            f"{contract.__name__} in {path_of(contract.__module__)}.py lists all that the "
             "checker reads"
         )
 

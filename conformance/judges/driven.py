@@ -1,6 +1,6 @@
 """What the judge of progress needs of a cluster."""
 
-# ruff: noqa: D102  # `making/cluster.py` describes each member
+# ruff: noqa: D102  # `scenarios/cluster.py` describes each member
 
 from __future__ import annotations
 

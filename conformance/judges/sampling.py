@@ -30,7 +30,7 @@ class Sampler:
 
     def __init__(self, name: str, hosts: Mapping[int, object]) -> None:
         self.findings: set[str] = set()
-        self._module = f"conformance.{name}.proof.monitor"
+        self._module = f"ionian.proofs.code.{name}.monitor"
         self._hosts = hosts
         self._events: list[Event] = []
 

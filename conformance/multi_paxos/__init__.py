@@ -10,6 +10,6 @@ The steps of the spec for an event are those of Paxos, for each slot:
 runs, with the moves of `moves.py`.
 """
 
-from ionian.conformance.multi_paxos.cluster import Cluster, MultiPaxosCluster
+from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 
-__all__ = ["Cluster", "MultiPaxosCluster"]
+__all__ = ["MultiPaxosCluster"]

@@ -99,7 +99,3 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         if host.node is None:
             self._note("resume", n)
             self._handle(events.Resume(n))
-
-
-Cluster = MultiPaxosCluster
-"""The former name. Runs that earlier releases have printed as Python import it."""

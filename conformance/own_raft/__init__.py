@@ -12,7 +12,7 @@ and the state machine (`applied.py`). `cluster.py`, `runs.py` and `situations.py
 `subject.py` shows them to the judge of progress.
 """
 
-from ionian.conformance.own_raft.cluster import Cluster, OwnRaftCluster
+from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.own_raft.node import ConnectedNode, Disk, MakeNode, Message, Node
 
-__all__ = ["Cluster", "ConnectedNode", "Disk", "MakeNode", "Message", "Node", "OwnRaftCluster"]
+__all__ = ["ConnectedNode", "Disk", "MakeNode", "Message", "Node", "OwnRaftCluster"]

@@ -5,7 +5,7 @@ returned. So there is one judge for other people's Rafts, whether they run in th
 a file. Here it sees the whole log after each event, not only its last entry.
 
 **Correct Rafts differ.** One leader repeats what a follower already has, another sends an older
-commit index; one follower commits later than it may. None of this can do harm. `spec/raft_family/any_raft.py`
+commit index; one follower commits later than it may. None of this can do harm. `any_raft.py`
 has a step for each, and the explorer has checked that all properties of Raft hold with them.
 """
 

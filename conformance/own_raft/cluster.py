@@ -46,8 +46,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         seed: of Python's own `random`, which the nodes may use.
         settings: `make_node` names the function that makes a node: `module:function` or
             `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
-            restarts does not hide all others. With `progress=True`, the judge of `impl/progress_judge`
-            takes the place of the milder one here.
+            restarts does not hide all others. With `progress=True`, the judge of
+            `impl/progress_judge` takes the place of the milder one here.
     """
 
     protocol = "your-raft"
@@ -293,7 +293,3 @@ class OwnRaftCluster(cluster.ScriptedCluster):
                 self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])
             ):
                 self._send([m])
-
-
-Cluster = OwnRaftCluster
-"""The former name. Runs that earlier releases have printed as Python import it."""

@@ -9,8 +9,7 @@ from contextlib import contextmanager
 
 from ionian.conformance.own_raft.node import Disk
 from ionian.conformance.own_raft.values import is_users
-from ionian.model_check.shared.explaining.explain import shown_place
-from ionian.spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError, shown_place
 
 
 @contextmanager

@@ -16,7 +16,6 @@ from typing import Any, Final
 
 from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
 from ionian.impl.raft import Entries
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.traces.ionian.lines import (
     MESSAGES,
@@ -26,7 +25,7 @@ from ionian.model_check.traces.ionian.lines import (
     Shown,
     ShownEntry,
 )
-from ionian.spec.language.errors import IonianError, nearest_or, short_path
+from ionian.spec.language.errors import IonianError, nearest_or, short_path, shown_place
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""

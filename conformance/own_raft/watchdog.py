@@ -11,8 +11,7 @@ from types import FrameType
 
 from ionian.conformance.own_raft.output import present_event
 from ionian.conformance.own_raft.values import is_users
-from ionian.model_check.shared.explaining.explain import shown_place
-from ionian.spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError, shown_place
 
 SECONDS = 5
 """Of processor time, so neither a busy machine nor a debugger ends an event."""

@@ -8,6 +8,6 @@
 - `cluster.py` and `scenarios.py`: the runs.
 """
 
-from ionian.conformance.paxos.cluster import Cluster, PaxosCluster
+from ionian.conformance.paxos.cluster import PaxosCluster
 
-__all__ = ["Cluster", "PaxosCluster"]
+__all__ = ["PaxosCluster"]

@@ -55,6 +55,7 @@ from ionian.conformance.judges.violation import (
     wrong_message,
 )
 from ionian.conformance.paxos.translation import Translation
+from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.reasons import Reason
@@ -109,7 +110,7 @@ class PaxosChecker(RefinementChecker):
         except WrongEvent as wrong:
             raise self.describe_violation(event, [], [], str(wrong)) from None
         except AttributeError as error:
-            if type(error.obj).__module__.partition(".")[0] in OUR_PACKAGES:
+            if path_of(type(error.obj).__module__).partition("/")[0] in OUR_PACKAGES:
                 raise
             raise Unreadable(error, self.contract) from error
 

@@ -16,7 +16,3 @@ class PaxosCluster(cluster.ScriptedCluster):
     checker_class = Checker
     has_roles = False
     brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}
-
-
-Cluster = PaxosCluster
-"""The former name. Runs that earlier releases have printed as Python import it."""

@@ -55,6 +55,6 @@ tells the checker of these, and of refused calls. `storage.py` tests a user's st
 `storage_faults.py`, `storage_runs.py` and `storage_sequences.py`.
 """
 
-from ionian.conformance.raft.cluster import Cluster, RaftCluster
+from ionian.conformance.raft.cluster import RaftCluster
 
-__all__ = ["Cluster", "RaftCluster"]
+__all__ = ["RaftCluster"]

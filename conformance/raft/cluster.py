@@ -334,7 +334,3 @@ def _earlier_state(host: RaftHost, index: int) -> bytes:
     earlier = CommandLog()
     earlier.commands = host.machine.commands[: len(host.machine.commands) - undone]
     return earlier.snapshot()
-
-
-Cluster = RaftCluster
-"""The former name. Runs that earlier releases have printed as Python import it."""

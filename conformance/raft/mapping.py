@@ -1,4 +1,4 @@
-"""The refinement mapping computes the state of `spec/raft_family/deployed_raft.py` from that of a cluster.
+"""The refinement mapping computes the state of `deployed_raft.py` from that of a cluster.
 
 Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
 handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec

@@ -1,8 +1,8 @@
 """What `impl/raft` relies on in a storage, as tests for a storage of your own.
 
-A node reads its persisted state through `ionian.impl.raft.Storage`; you write this state as each Ready
-says. Let a class of your tests inherit from `StorageContract`, and say how your storage is opened.
-pytest then runs all checks:
+A node reads its persisted state through `ionian.impl.raft.Storage`; you write this state as each
+Ready says. Let a class of your tests inherit from `StorageContract`, and say how your storage is
+opened. pytest then runs all checks:
 
     class TestMyStorage(StorageContract):
         def open(self, folder):
@@ -31,9 +31,9 @@ Hypothesis, if it is installed, draws sequences of up to sixty (`storage_sequenc
 
 **How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash
 leaves one of these copies, in which a file of the next write ends anywhere. What should be there is
-what `ionian.impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether `sync`
-reached the disk. So each file that has changed must be handed to `os.fsync` or `os.fdatasync`. A
-storage that syncs outside Python, such as SQLite, cannot be checked.
+what `ionian.impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether
+`sync` reached the disk. So each file that has changed must be handed to `os.fsync` or
+`os.fdatasync`. A storage that syncs outside Python, such as SQLite, cannot be checked.
 """
 
 from __future__ import annotations

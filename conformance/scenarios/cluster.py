@@ -137,7 +137,7 @@ class ScriptedCluster:
     @classmethod
     def package(cls) -> str:
         """The package of the implementation."""
-        return f"impl.{cls.protocol.replace('-', '_')}"
+        return f"ionian.impl.{cls.protocol.replace('-', '_')}"
 
     # --- Events at a node
 
@@ -373,7 +373,3 @@ hurried = ScriptedCluster.hurrying
 
 def _ignore(event: events.Event) -> None:
     """Stands for a checker."""
-
-
-Cluster = ScriptedCluster
-"""The former name."""

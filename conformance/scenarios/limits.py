@@ -25,6 +25,7 @@ from ionian.conformance.scenarios.large_numbers import (
     large_numbers,
     value_of,
 )
+from ionian.folders import path_of
 
 Small: TypeAlias = frozenset[tuple[int, int]]
 """Pairs of a number in the code and its present value."""
@@ -190,7 +191,7 @@ def _numbers(package: str) -> list[LargeNumber]:
     trees = {}
     for module in _modules(package):
         is_package = hasattr(module, "__path__")
-        file = module.__name__.replace(".", "/") + ("/__init__.py" if is_package else ".py")
+        file = path_of(module.__name__) + ("/__init__.py" if is_package else ".py")
         trees[file] = _tree(module)
     return large_numbers(trees)
 

@@ -30,9 +30,8 @@ from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.nemesis import draw_faults
 from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import Workload
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.spec.language import Protocol
-from ionian.spec.language.errors import IonianError
+from ionian.spec.language.errors import IonianError, shown_place
 
 CHAOTIC_EVENTS = 2_000
 SIMULATED_TIME = 1_000_000
@@ -58,8 +57,6 @@ _INTERRUPTIONS = 8
 """Those with interrupted changes of members. They are for small clusters, which need each node."""
 _MORE_ACTIONS = {"silence": 1, "poll": 2}
 """Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
-BY_HAND = SCRIPTED
-"""Its former name."""
 
 Scenario: TypeAlias = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""

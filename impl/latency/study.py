@@ -283,7 +283,7 @@ def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dic
 
 
 class _CallableModule(ModuleType):
-    """`ionian.impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
+    """`impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
 
     def __call__(self, topology: Topology, nodes: int, settings: Settings) -> Study:
         return run_study(topology, nodes, settings)

@@ -10,7 +10,7 @@ from ionian.impl.raft import Members, members_in
 
 
 class ChangingQuorums:
-    """Reads the configurations off the hosts, as `is_promised_service` in `spec/raft_family/candidates.py`."""
+    """Reads the configurations off the hosts, as `is_promised_service` in `candidates.py`."""
 
     def __init__(self, founders: tuple[int, ...]) -> None:
         self._committed = Members(founders)

@@ -112,7 +112,3 @@ class SimulatedCluster:
         return PaxosHost(
             paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine
         )
-
-
-Cluster = SimulatedCluster
-"""The former name. `refine impl --against` uses it, because every revision has it."""

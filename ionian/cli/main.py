@@ -190,7 +190,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
             return _error(f"{error.filename or 'the output'} cannot be written: the disk is full")
         # Users edit the implementations. An exception from anywhere else is a bug of Ionian.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
-        if not frame.f_globals.get("__name__", "").startswith("impl."):
+        if not frame.f_globals.get("__name__", "").startswith("ionian.impl."):
             return report_internal_error(error)
         return _error(
             f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}"

@@ -18,6 +18,7 @@ from ionian.cli.refine_impl import refine_impl
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.model_check.explore.refine import refine as run_refine
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.running.trace import shipped_name
 from ionian.report.check import print_refinement
 from ionian.report.printing import console
 from ionian.report.search_progress import live_progress
@@ -54,14 +55,8 @@ class RefineCommand(SpecCommand):
         except click.MissingParameter as error:
             if error.param is None or error.param.name != "abstract":
                 raise
-            modules = [
-                refinement.target.__module__ for refinement in find_protocol(spec).ir.refinements
-            ]
-            commands = [
-                f"`ionian refine {spec} {m.removeprefix('spec.').replace('_', '-')}`"
-                for m in modules
-                if m.startswith("spec.")
-            ]
+            names = [shipped_name(one.target) for one in find_protocol(spec).ir.refinements]
+            commands = [f"`ionian refine {spec} {name}`" for name in names if name]
             if (name := spec.replace("-", "_")) in IMPLEMENTATIONS:
                 commands.append(
                     f"`ionian refine impl {spec}` to check impl/{name} against its spec"

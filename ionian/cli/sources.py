@@ -5,14 +5,14 @@ It could otherwise check an installed copy of the specs and implementations.
 
 from __future__ import annotations
 
-import importlib.util
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ionian.folders import folder_of
 from ionian.spec.language import IonianError
 
-_MARKS = {"spec": "language", "impl": "raft"}
-"""The packages that users edit. Each has a folder that distinguishes it from other packages of the
+_MARKS = {"spec": "language/parser.py", "impl": "simulation/nemesis.py"}
+"""The packages that users edit. Each has a file that distinguishes it from other packages of the
 same name.
 """
 _WITHOUT_SPEC = ("linearize", "serve", "inspect")
@@ -25,7 +25,7 @@ def check_sources() -> None:
     The user would expect its files to be checked, and they would not be.
     """
     here = Path.cwd()
-    checked = {package: _installed(package) for package in _MARKS}
+    checked = {package: folder_of(package) for package in _MARKS}
     for folder in (here, *here.parents):
         for package in _copies(folder):
             if not (folder / package).samefile(checked[package]):
@@ -57,21 +57,10 @@ def elsewhere(command: Sequence[str]) -> str:
         else ["spec"]
     )
     return (
-        f"{' and '.join(f'{package}/' for package in packages)} in {_installed(packages[0]).parent}"
+        f"{' and '.join(f'{package}/' for package in packages)} in {folder_of(packages[0]).parent}"
     )
 
 
 def _copies(folder: Path) -> Iterator[str]:
     """The packages of Ionian in a folder."""
-    return (
-        package
-        for package, mark in _MARKS.items()
-        if (folder / package / mark / "__init__.py").is_file()
-    )
-
-
-def _installed(package: str) -> Path:
-    """The folder from which Python imports a package."""
-    found = importlib.util.find_spec(package)
-    assert found is not None and found.origin is not None
-    return Path(found.origin).parent
+    return (package for package, mark in _MARKS.items() if (folder / package / mark).is_file())

@@ -32,7 +32,7 @@ class Game:
         self.protocol = protocol
         self.levels = (
             LEVELS.get(protocol.ir.name, ())
-            if type(protocol).__module__.startswith("spec.")
+            if type(protocol).__module__.startswith("ionian.spec.")
             else ()
         )
         self.task = cache(self._task)

@@ -117,7 +117,7 @@ def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
 
     There is one only if a single rule of a shipped spec is removed.
     """
-    if len(address.without) != 1 or not type(protocol).__module__.startswith("spec."):
+    if len(address.without) != 1 or not type(protocol).__module__.startswith("ionian.spec."):
         return None
     known = EXPERIMENTS.get(protocol.ir.name, ())
     return next((e for e in known if not e.quorums and rule_id(e.rule) == address.without[0]), None)

@@ -1,4 +1,4 @@
-"""`ionian.model_check.prove.houdini.suggest`: the first stage of `infer` alone, with its former result."""
+"""`model_check.prove.houdini.suggest`: the first stage of `infer` alone, with its former result."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`python -m ionian.generate.commands`: writes the commands and their options into docs/cli.md."""
+"""`python -m ionian.generate`: writes the commands and their options into docs/cli.md."""
 
 from __future__ import annotations
 
@@ -16,9 +16,7 @@ import click
 from ionian.cli.main import COMMANDS
 
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
-MARK = (
-    "<!-- `python -m ionian.generate.commands` writes the rest of this page from the commands. -->"
-)
+MARK = "<!-- `python -m ionian.generate` writes the rest of this page from the commands. -->"
 _ARGUMENT_OR_EXAMPLE = re.compile(r"^(?:SPEC|FILE|NAME|PROTOCOL|Examples?:|ionian) ")
 
 
@@ -89,5 +87,10 @@ def current(page: str) -> str:
     return "\n\n".join(filter(None, parts)) + "\n"
 
 
-if __name__ == "__main__":
+def main() -> None:
+    """Write the page."""
     PAGE.write_text(current(PAGE.read_text(encoding="utf-8")), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

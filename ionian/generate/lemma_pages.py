@@ -1,4 +1,4 @@
-"""Writes the pages of properties, lemmas and rules, and `raft.svg`: run `python -m ionian.generate.lemma_pages`.
+"""Writes the pages of properties, lemmas and rules, and the picture of Raft's lemmas.
 
 A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
 uses from the ledger, and which of them it needs from the file of steps. The picture shows Raft's
@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
+from ionian.folders import folder_of
 from ionian.generate import rule_pages as pages
 from ionian.model_check.prove.graph import proof_graph, to_svg
 from ionian.model_check.prove.ledger import ledger_of, read_ledger
@@ -19,14 +20,14 @@ from ionian.model_check.prove.needs import Needs
 from ionian.model_check.prove.obligations import Obligation
 from ionian.model_check.prove.prover import Support
 from ionian.model_check.study.markdown import Section
-from ionian.proofs import OF_THE_PAPERS, SHIPPED, shipped_proof
+from ionian.proofs import HOMES, OF_THE_PAPERS, SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
 from ionian.shipped_proofs.properties import BY_SPEC
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.spec.language import IonianError, Protocol
 
-HERE = Path(__file__).parent
-README, PICTURE = HERE / "README.md", HERE / "raft.svg"
+FOLDER = folder_of("proofs")
+PICTURE = FOLDER / "raft" / "lemmas.svg"
 PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in OF_THE_PAPERS}
 
 
@@ -35,43 +36,44 @@ def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     found = read_ledger(protocol)
     if not found:
         raise IonianError(
-            f"{ledger_of(protocol)}: no ledger found; write it with `python -m ionian.generate.ledger`"
+            f"{ledger_of(protocol)}: no ledger found; run `python -m ionian.generate.ledger`"
         )
     return {obligation: hint.support for obligation, hint in found.items()}
 
 
 def page_of(name: str) -> Path:
     """The file with the lemmas of a shipped proof."""
-    return HERE / f"{name}.md"
+    return FOLDER / HOMES[name] / "lemmas.md"
 
 
 def page(name: str) -> str:
     """The text of a shipped proof's page."""
     needs = Needs(shipped_proof(name))
     by_topic = topics(needs)
+    up = "../" * HOMES[name].count("/")
     parts = [
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
-        "Written by `python -m ionian.generate.lemma_pages`. "
-        "[How to read this page](README.md#how-to-read-a-lemma). "
+        "Written by `python -m ionian.generate`. "
+        f"[How to read this page]({up}../README.md#how-to-read-a-lemma). "
         f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
         " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
     ]
     for topic, entries in by_topic.items():
         parts.append(f"## {topic[0].upper()}{topic[1:]}")
         for entry in entries:
-            parts += _section(entry, needs)
+            parts += _section(entry, needs, up)
     return "\n\n".join(filter(None, parts)) + "\n"
 
 
-def _section(entry: Entry, needs: Needs) -> Iterator[str]:
-    """The paragraphs of a lemma. Its formula is folded away."""
+def _section(entry: Entry, needs: Needs, up: str) -> Iterator[str]:
+    """The paragraphs of a lemma. Its formula is folded away. `up` leads to the rules' folder."""
 
     def linked(name: re.Match[str]) -> str:
         return f"[{name[0]}](#{name[1]})" if name[1] in needs.stated else name[0]
 
     lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
     for rule in entry.rules:
-        lines.append(f'- Rests on the rule ["{rule}"]({pages.link_to(needs.protocol, rule)}).')
+        lines.append(f'- Rests on the rule ["{rule}"]({up}{pages.link_to(needs.protocol, rule)}).')
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
     yield re.sub(r"`(\w+)`", linked, entry.reason)
@@ -87,17 +89,19 @@ def _listed(related: list[Related]) -> str:
     return ", ".join(links)
 
 
-def guide() -> str:
-    """The text of README.md. The parts between its marks come from the records of properties."""
-    text = README.read_text(encoding="utf-8")
-    for name in BY_SPEC:
-        link = partial(pages.link_to, PROOFS[name])
-        cards = property_cards(PROOFS[name]).values()
-        sections = [Section(card, HERE.parent, link).text() for card in cards]
-        begin, end = f"<!-- written from properties/{name}.py -->", f"<!-- end of {name}.py -->"
-        before, after = text.partition(begin)[0], text.partition(end)[2]
-        text = before + "\n\n".join([begin, *sections, end]) + after
-    return text
+def guide_of(name: str) -> Path:
+    """The file with the argument for Raft or Paxos."""
+    return FOLDER / name / "README.md"
+
+
+def guide(name: str) -> str:
+    """The text of that file. The part between its marks comes from the records of properties."""
+    text = guide_of(name).read_text(encoding="utf-8")
+    link = partial(pages.link_to, PROOFS[name])
+    cards = property_cards(PROOFS[name]).values()
+    sections = [Section(card, FOLDER.parent, link).text() for card in cards]
+    begin, end = "<!-- written from properties/ -->", "<!-- end of properties/ -->"
+    return text.partition(begin)[0] + "\n\n".join([begin, *sections, end]) + text.partition(end)[2]
 
 
 def picture() -> str:
@@ -113,8 +117,9 @@ def main() -> None:
     for name in SHIPPED:
         page_of(name).write_text(page(name), encoding="utf-8")
     for name in pages.PAGES:
-        (HERE / pages.file_of(name)).write_text(pages.page(name), encoding="utf-8")
-    README.write_text(guide(), encoding="utf-8")
+        (FOLDER / pages.file_of(name)).write_text(pages.page(name), encoding="utf-8")
+    for name in BY_SPEC:
+        guide_of(name).write_text(guide(name), encoding="utf-8")
     PICTURE.write_text(picture(), encoding="utf-8")
 
 

@@ -1,4 +1,4 @@
-"""`python -m ionian.generate.proof_scopes` writes the scopes of the proofs into `docs/evidence.md`."""
+"""Writes the scopes of the proofs into `docs/evidence.md`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from ionian.model_check.symbolic.proving.scope import Limit
 from ionian.proofs.code.paxos.scope import SCOPE as PAXOS
 from ionian.proofs.code.raft.members.scope import SCOPE as RAFT
 
-PAGE = Path(__file__).parents[1] / "docs" / "evidence.md"
+PAGE = Path(__file__).parents[2] / "docs" / "evidence.md"
 
 
 def renewed(page: str) -> str:
@@ -29,5 +29,6 @@ def _with_table(page: str, title: str, raft: tuple[Limit, ...], paxos: tuple[Lim
     return "".join([before, head, *rows, "\n", after.partition("\n\n")[2]])
 
 
-if __name__ == "__main__":
+def main() -> None:
+    """Write the page."""
     PAGE.write_text(renewed(PAGE.read_text(encoding="utf-8")), encoding="utf-8")

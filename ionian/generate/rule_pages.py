@@ -1,4 +1,4 @@
-"""The cards of the rules as Markdown. `python -m ionian.generate.lemma_pages` writes the pages."""
+"""The cards of the rules as Markdown. `python -m ionian.generate` writes the pages."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.model_check.shared.explaining.lanes import diagram
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted
-from ionian.proofs import shipped_proof
+from ionian.proofs import HOMES, shipped_proof
 from ionian.shipped_proofs.catalogue import anchor
 from ionian.shipped_proofs.rules.card import ASSUMED, Card, card
 from ionian.shipped_proofs.rules.excerpts import ROOT, Excerpt
@@ -51,13 +51,13 @@ PAGES = {
 
 def file_of(name: str) -> str:
     """The name of a page's file in `proofs/`."""
-    return f"{name}-rules.md"
+    return f"{name}/rules.md"
 
 
 def link_to(protocol: type[Protocol], rule: str) -> str:
-    """The address of a rule of a shipped proof, relative to `proofs/`."""
+    """The address of a rule of a shipped proof, relative to its protocol's folder."""
     return next(
-        f"{file_of(name)}#{anchor(_heading(name, spec, rule))}"
+        f"rules.md#{anchor(_heading(name, spec, rule))}"
         for name, chosen in PAGES.items()
         for spec in chosen.parts
         if issubclass(protocol, find_protocol(spec)) and rule in own_rules(find_protocol(spec))
@@ -72,7 +72,7 @@ def page(name: str) -> str:
         "Each rule stands here with its place in the paper, its lines in the spec and in the code, "
         "the lemmas that rest on it, and a run that breaks without it. "
         f'`ionian prove {name} --why "RULE"` shows the same in a terminal. '
-        "`python -m ionian.generate.lemma_pages` writes this page."
+        "`python -m ionian.generate` writes this page."
     )
     parts = [f"# {chosen.title}", _wrapped(introduction), _wrapped(chosen.papers)]
     parts.append("\n".join(_index(name, by_spec)))
@@ -117,8 +117,9 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
         yield from _excerpt("Code", excerpt)
     if record.not_in_code:
         yield _wrapped(f"**Code:** no line is needed. {record.not_in_code}")
+    lemmas_page = f"{HOMES[spec]}/lemmas.md".partition("/")[2]
     for action, lemmas in found.breaks.items():
-        links = ", ".join(f"[`{lemma}`]({spec}.md#{lemma})" for lemma in lemmas)
+        links = ", ".join(f"[`{lemma}`]({lemmas_page}#{lemma})" for lemma in lemmas)
         yield _wrapped(f"**Proof:** without the rule, a step of `{action}` breaks {links}.")
     assert found.run is not None, (
         "a stored run is out of date; run python -m ionian.shipped_proofs.rules.runs"
@@ -132,7 +133,7 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
 
 def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:
     file = excerpt.file.relative_to(ROOT).as_posix()
-    yield f"**{part}:** `{excerpt.function}` in [{file}](../{file}#L{excerpt.line})"
+    yield f"**{part}:** `{excerpt.function}` in [{file}](../../{file}#L{excerpt.line})"
     yield f"```python\n{excerpt.text}\n```"
 
 

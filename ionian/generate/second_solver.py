@@ -1,9 +1,8 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
-`python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With `--deployed`, it
-asks about AnyRaft, whose queries include those of DeployedRaft.
-cvc5 is an optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's
-ledger.
+`python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With
+`--deployed`, it asks about AnyRaft, whose queries include those of DeployedRaft. cvc5 is an
+optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's ledger.
 """
 
 from __future__ import annotations
@@ -14,11 +13,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from importlib.metadata import version
 from itertools import product
-from pathlib import Path
 
 import click
 import z3
 
+from ionian.folders import folder_of
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.prove.obligations import UNTOUCHED, Obligation, Query
 from ionian.model_check.prove.prover import Limits, Prover, Support
@@ -26,7 +25,7 @@ from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import shipped_proof
 from ionian.spec.language import IonianError, Protocol
 
-PAGE = Path(__file__).with_name("trusted-base.md")
+PAGE = folder_of("proofs") / "trusted-base.md"
 
 SECONDS = 30.0
 """How long each strategy may think about one query."""

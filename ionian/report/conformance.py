@@ -19,12 +19,12 @@ from ionian.conformance.own_raft.values import is_users
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.play import Effect, Play, as_call
 from ionian.impl import paxos, raft
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.words.wording import counted, number, summary_of
 from ionian.model_check.traces.reasons import guard_text
 from ionian.report.printing import console, put
 from ionian.report.recording import SHOWN_STEPS, Divergence, Event, Recording, renamed
+from ionian.spec.language.errors import shown_place
 
 SCREEN = 23
 """Lines of a small terminal, without the next prompt."""

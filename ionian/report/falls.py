@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
-from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.running.trace import Trace, shipped_name
 from ionian.proofs import SHIPPED
 from ionian.report.printing import put
 from ionian.spec.language import IonianError, Protocol
@@ -38,8 +38,7 @@ def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) ->
 
 def _along(spec: type[Protocol], trace: Trace) -> Dominoes:
     """Raises IonianError if there are no lemmas for this run."""
-    bases = {base.__module__.replace("_", "-") for base in spec.__mro__}
-    may_inherit = any(f"spec.{name}" in bases for name in SHIPPED)
+    may_inherit = any(shipped_name(base) in SHIPPED for base in spec.__mro__)
     if not may_inherit and not any(stated.topic for stated in spec.ir.properties):
         raise IonianError(
             f"{spec.ir.name} has no lemmas; docs/prove-a-spec.md shows how to add some"

@@ -19,16 +19,16 @@ from ionian.model_check.prove.ledger import solver_version
 from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from ionian.model_check.prove.prover import Discharge
 from ionian.model_check.prove.result import Proof, scope_of
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
+from ionian.proofs import SHIPPED, module_of
 from ionian.report.bounded import print_counterexample_to_induction
 from ionian.report.caveats import meaning, routine_lines
 from ionian.report.cross_check import MISSED, print_cross_check, print_refutation, refuted
 from ionian.report.printing import print_verdict, put
 from ionian.shipped_proofs.inherited import unproved
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import short_path
+from ionian.spec.language.errors import short_path, shown_place
 
 _MARKS = {
     "unsat": ("·", "green"),
@@ -179,13 +179,10 @@ def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
 
     Empty for a spec that is not shipped, and if no rule was removed.
     """
-    shipped = protocol.__module__.removeprefix("proofs.")
-    return (
-        f"to see a run that goes wrong: ionian break {shipped.replace('_', '-')} --rule "
-        f"{min(without)}"
-        if without and shipped != protocol.__module__
-        else ""
-    )
+    shipped = [name for name in SHIPPED if protocol.__module__ == module_of(name)]
+    if not (without and shipped):
+        return ""
+    return f"to see a run that goes wrong: ionian break {shipped[0]} --rule {min(without)}"
 
 
 def _what_is_open(proof: Proof, found: Discharge) -> str:

@@ -11,12 +11,11 @@ from pathlib import PurePath
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.words.wording import listed
 from ionian.model_check.study.card import PropertyCard, StoryRun
 from ionian.report.printing import print_next, put
 from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
+from ionian.spec.language.errors import short_path, shown_place
 from ionian.spec.language.values import rule_id
 
 _NARROWEST = 16

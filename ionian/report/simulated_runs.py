@@ -19,7 +19,6 @@ from ionian.impl.simulation.latency import MILLISECOND, SECOND
 from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import READS
 from ionian.model_check.histories import MODELS, Result
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
@@ -28,6 +27,7 @@ from ionian.report.caveats import uncovered
 from ionian.report.files import print_caveats_of_runs
 from ionian.report.histories import print_result
 from ionian.report.printing import put, verdict_line
+from ionian.spec.language.errors import shown_place
 
 _FAULTS = 4
 """The number of faults shown with a violation."""

@@ -10,13 +10,13 @@ from rich.console import Console
 
 from ionian.model_check.progress.runs import Lasso
 from ionian.model_check.progress.theorems import Assumption, Theorem
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.report.counterexample import print_trace
 from ionian.report.printing import print_judgement, print_origin, put
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import shown_place
 
 if TYPE_CHECKING:
     from ionian.model_check.progress.checking import Checked

@@ -16,7 +16,7 @@ from ionian.model_check.prove.needs import Link
 from ionian.model_check.prove.obligations import IMPLICATION
 from ionian.model_check.prove.why import Why
 from ionian.model_check.prove.wrong_steps import Confirmed
-from ionian.model_check.shared.explaining.explain import body_of, narrow, shown_place
+from ionian.model_check.shared.explaining.explain import body_of, narrow
 from ionian.model_check.shared.explaining.lanes import diagram
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.model_check.study.definitions import helpers_in
@@ -27,6 +27,7 @@ from ionian.report.lanes import print_lanes
 from ionian.report.printing import put
 from ionian.spec.language import Map, Protocol, State, ir
 from ionian.spec.language.context import activate
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import show
 
 _MOST_OPEN = 4

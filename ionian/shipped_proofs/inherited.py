@@ -20,7 +20,7 @@ from ionian.model_check.prove.sort_order import default_order
 from ionian.model_check.prove.switched_off import provable_part
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import announce
-from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.model_check.shared.running.trace import Trace, shipped_name, spec_reference
 from ionian.model_check.study.dominoes import Dominoes, dominoes
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.spec.language import Protocol, SpecError, ir
@@ -86,12 +86,13 @@ def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
 def shipped_base(spec: type[Protocol]) -> str | None:
     """The name of the nearest base with a shipped proof. None if the class has its lemmas."""
     modules = [base.__module__ for base in spec.__mro__]
-    if is_shipped(spec.ir.place.file) or any(module.startswith("proofs.") for module in modules):
+    if is_shipped(spec.ir.place.file) or any(
+        module.startswith("ionian.proofs.") for module in modules
+    ):
         return None
     if spec.ir is not reading_of(spec).ir:
         return None  # a program has changed the IR, and a new class would lose that change
-    names = {f"spec.{name.replace('-', '_')}": name for name in SHIPPED}
-    return next((names[module] for module in modules if module in names), None)
+    return next((name for name in map(shipped_name, spec.__mro__) if name in SHIPPED), None)
 
 
 def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:

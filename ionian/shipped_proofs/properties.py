@@ -1,17 +1,13 @@
-"""One record for each property of Raft and Paxos: its argument, lemmas, rules and runs.
+"""Finds the records of the properties that a class has from Raft or Paxos.
 
-`ionian prove --why`, `proofs/README.md` and the explorer draw on these records, through
-`model_check/study/`. `tests/proofs/test_properties.py` holds them against the ledgers and the runs.
-
-- `raft.py`, `paxos.py`: the records, and the papers' words. `raft_stories.py` has Raft's runs.
-- `raft_mistake.py`, `paxos_mistake.py`: wrong variants, for the properties that need no rule.
-- `cards.py`: joins a record with its proof and with the marks of its rules.
+`ionian prove --why`, the pages in `proofs/` and the explorer draw on these records.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ionian.model_check.shared.running.trace import shipped_name
 from ionian.model_check.study.names import Names
 from ionian.model_check.study.record import Property
 from ionian.proofs.paxos.properties import arguments as paxos
@@ -32,8 +28,8 @@ def recorded_base(proof: type[Protocol]) -> str:
 
 
 def _base_among(specs: Iterable[str], proof: type[Protocol]) -> str:
-    modules = {base.__module__ for base in proof.__mro__}
-    return next((name for name in specs if f"spec.{name}" in modules), "")
+    bases = set(map(shipped_name, proof.__mro__))
+    return next((name for name in specs if name.replace("_", "-") in bases), "")
 
 
 def records_of(proof: type[Protocol]) -> list[Property]:

@@ -47,7 +47,7 @@ Also in this folder:
 - `cross_check.py`: the short search by CPython before a solver's green verdict.
 - `parts/`: one search on many machines.
 - `memory.py`, `estimate.py`: the limit of memory, and the expected number of states.
-- `cache.py`: machine code and tables on disk (`behaviour/cache_folder.py` says where).
+- `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
 - `kernel_types.py`: `Word`, `Hash` and `Array`, the types of compiled functions.
 - `spec_digest.py`: names a spec in saved searches and in the cache.
 - `earlier_edge.py`: the steps that a saved search of an earlier release may lack.

@@ -12,14 +12,15 @@ from typing import TypeAlias
 import msgspec
 
 from ionian.model_check.prove.prover import Support
+from ionian.model_check.prove.record_files import record_of
 from ionian.spec.language import IonianError, Protocol
 
 Hints: TypeAlias = dict[str, tuple[Support, ...]]
 
 
 def ledger_of(spec: type[Protocol]) -> Path:
-    """The path of the ledger: `raft.progress.json` for `raft.py`."""
-    return Path(spec.ir.place.file).with_suffix(".progress.json")
+    """The path of the ledger: `lock.progress.json` for `lock.py`."""
+    return record_of(spec, ".progress.json")
 
 
 def read_hints(spec: type[Protocol]) -> Hints:

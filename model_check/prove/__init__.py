@@ -39,7 +39,7 @@ most symbols with the query, then all. If a change gives an action other paths, 
 any of the old ones. What served before goes first to Z3's bare core: with matching alone, then with
 only the axioms that concern the query (`relevance.py`), and with several seeds if it was slow.
 
-**Ledger** (`ledger.py`). The file beside a proof records the lemmas that discharged each
+**Ledger** (`ledger.py`, `record_files.py`). This file records the lemmas that discharged each
 obligation, the time, the solver and the seed. It only decides what is tried first. A wrong ledger
 costs time; it cannot prove anything. A subclass inherits it.
 
@@ -64,7 +64,6 @@ Also in this folder:
 - `switched_off.py`: what a proof without such facts leaves out.
 - `inheritance.py`: what a variant has taken over from a shipped proof.
 - `for_searches.py`, `on_demand.py`: prove the properties that would cost a search its reductions.
-- `houdini.py`: the former name of the first stage of `infer/`.
 - `graph.py`, `picture.py`: which lemma uses which.
 - `needs.py`, `minimal.py`, `why.py`: which of these uses are needed, smaller supports, and
   `prove --why`.

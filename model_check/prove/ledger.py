@@ -17,6 +17,7 @@ import z3
 from ionian.former.names.lemmas import present_name
 from ionian.model_check.prove.obligations import Obligation, obligations_of
 from ionian.model_check.prove.prover import Discharge
+from ionian.model_check.prove.record_files import record_of
 from ionian.spec.language import IonianError, Protocol, ir
 from ionian.spec.language.edge.flow import continued
 from ionian.spec.language.errors import is_shipped
@@ -28,8 +29,8 @@ def solver_version() -> str:
 
 
 def ledger_of(protocol: type[Protocol]) -> Path:
-    """The path of a proof's ledger, beside the proof: `raft.ledger.json` for `raft.py`."""
-    return Path(protocol.ir.place.file).with_suffix(".ledger.json")
+    """The path of a proof's ledger."""
+    return record_of(protocol, ".ledger.json")
 
 
 def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:

@@ -105,7 +105,10 @@ def _with_configurations(spec: type[Protocol]) -> tuple[str, ...]:
     names = [name for name, _ in spec.ir.switches]
     # Proofs about the shipped specs are older than their switches, and have lemmas for none.
     shipped = {
-        name for cls in spec.__mro__ if cls.__module__.startswith("spec.") for name in vars(cls)
+        name
+        for cls in spec.__mro__
+        if cls.__module__.startswith("ionian.spec.")
+        for name in vars(cls)
     }
     for count in range(1, len(names) + 1):
         for some in combinations(names, count):

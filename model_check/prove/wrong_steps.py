@@ -1,6 +1,6 @@
 """Steps that go wrong without a lemma or a rule: their file, and how CPython confirms them.
 
-The file lies beside the ledger: `raft.steps.json` for `raft.py`. Nothing in it is believed. A step
+The file lies beside the ledger: `lock.steps.json` for `lock.py`. Nothing in it is believed. A step
 counts only while CPython confirms it with the present spec, lemmas and supports.
 """
 
@@ -15,6 +15,7 @@ from typing import Any
 from ionian.model_check.explore.interpreter import RefinementMapping
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.obligations import IMPLICATION, Obligation
+from ionian.model_check.prove.record_files import record_of
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir
@@ -158,7 +159,7 @@ def _fails(cluster: Protocol, goal: str, states: tuple[State, ...]) -> bool:
 
 def steps_file_of(protocol: type[Protocol]) -> Path:
     """The path of a proof's wrong steps, beside its ledger."""
-    return Path(protocol.ir.place.file).with_suffix(".steps.json")
+    return record_of(protocol, ".steps.json")
 
 
 def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:

@@ -1,7 +1,7 @@
 """Explains a proof in the reader's order: from a property to its lemmas, rules and runs.
 
 Nothing here runs a solver or knows a protocol. The records of Raft and Paxos stand in
-`proofs/properties/`.
+`proofs/*/properties/`.
 
 - `record.py`: a property's argument, and the stories of runs that break it.
 - `stories.py`: CPython takes the steps of a story.

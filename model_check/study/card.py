@@ -6,13 +6,13 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.explaining.lanes import Lanes, legend
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.model_check.study.dominoes import Dominoes, Ledger, dominoes
 from ionian.model_check.study.record import Property, Story
 from ionian.model_check.study.stories import run_of
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import show
 
 

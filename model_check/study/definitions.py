@@ -10,8 +10,8 @@ import textwrap
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.live.clashes import calls_super
 from ionian.spec.language.live.functions import Definition
 from ionian.spec.language.live.reading import reading_of

@@ -14,7 +14,7 @@ from ionian.spec.language import ir
 
 @dataclass(frozen=True)
 class Section:
-    """The section of one property. The page is one folder below `root`."""
+    """The section of one property. The page is two folders below `root`."""
 
     card: PropertyCard
     root: Path
@@ -68,14 +68,14 @@ class Section:
         yield _wrapped(run.story.moral)
 
     def _lemma(self, name: str) -> str:
-        return f"[`{name}`]({self.card.spec}.md#{name})"
+        return f"[`{name}`](lemmas.md#{name})"
 
     def _lines(self, places: Iterable[ir.Place]) -> str:
         links, last = [], None
         for place in places:
             file = Path(place.file).relative_to(self.root)
             text = place.line if file == last else f"{file.name}:{place.line}"
-            links.append(f"[{text}](../{file.as_posix()}#L{place.line})")
+            links.append(f"[{text}](../../{file.as_posix()}#L{place.line})")
             last = file
         return ", ".join(links)
 

@@ -5,14 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypeVar
 
-from ionian.model_check.shared.inputs import file
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted, strict_json
 from ionian.model_check.shared.inputs.log_lines import NO_OBJECT
 
 GREATEST = (1 << 63) - 1
-TraceFile, readable = file.InputFile, file.readable
-LONGEST_FILE, STANDARD_INPUT = file.LONGEST_FILE, file.STANDARD_INPUT
-"""Former names."""
 
 T = TypeVar("T")
 

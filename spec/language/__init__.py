@@ -49,6 +49,7 @@ Also in this folder:
 - `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
 - `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses need not know.
 - `dropping.py`: the actions, refinements and switches that a variant leaves out.
+- `counted_quorums.py`: majorities, and quorums of a given size.
 - `quorum_kinds.py`: kinds of quorum, which of them meet, and their sizes in a scope.
 - `progress_marks.py`: the decorators for theorems of progress and their stages.
 - `ladder.py`: the scopes of a thorough check.

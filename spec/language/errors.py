@@ -69,11 +69,16 @@ def short_path(file: str) -> str:
     return _relative_to(os.getcwd(), file)
 
 
+def shown_place(file: str, line: int) -> str:
+    """A place as messages show it."""
+    return f"{short_path(file)}:{line}"
+
+
 @functools.lru_cache(maxsize=256)
 def _relative_to(current: str, file: str) -> str:
     path = Path(file)
     # The environment may lie within the current folder, and nobody edits the files there.
-    is_packaged = _INSTALLED.name.endswith("-packages")
+    is_packaged = _INSTALLED.parent.name.endswith("-packages")
     for folder in (_INSTALLED, current) if is_packaged else (current, _INSTALLED):
         if path.is_relative_to(folder):
             return str(path.relative_to(folder))

@@ -422,7 +422,9 @@ def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
     names = getattr(cls, attribute, ())
     # A subclass of a shipped spec gets its lemmas only in `prove`, which then checks the names.
     packages = {
-        base.__module__.split(".")[0] for base in cls.__mro__ if "__reading__" in vars(base)
+        base.__module__.split(".")[1]
+        for base in cls.__mro__
+        if "__reading__" in vars(base) and base.__module__.startswith("ionian.")
     }
     is_early = attribute == "dropped_lemmas" and packages & {"spec", "proofs"} == {"spec"}
     if not isinstance(names, tuple) or not all(

@@ -15,6 +15,7 @@ from typing import Any, ClassVar, Self, cast
 from ionian.spec.language import ir as tree
 from ionian.spec.language.choices import initial_choices, values_in
 from ionian.spec.language.context import Context, QuorumSystem, Scope, activate, active
+from ionian.spec.language.counted_quorums import majorities
 from ionian.spec.language.decorators import action as action
 from ionian.spec.language.decorators import action_property as action_property
 from ionian.spec.language.decorators import constraint as constraint
@@ -57,7 +58,6 @@ from ionian.spec.language.states import within_scope as within_scope
 from ionian.spec.language.switches import init_with, with_switches
 from ionian.spec.language.types import SortType, elements_of
 from ionian.spec.language.values import ChannelSlot, Map, Seq, rule_id
-from ionian.spec.quorums import majorities
 
 
 class Protocol:

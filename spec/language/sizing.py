@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir as tree
 from ionian.spec.language.context import Scope
+from ionian.spec.language.counted_quorums import majorities, of_size
 from ionian.spec.language.errors import (
     ScopeError,
     did_you_mean,
@@ -15,7 +16,6 @@ from ionian.spec.language.errors import (
 from ionian.spec.language.quorum_kinds import quorum_sizes
 from ionian.spec.language.tables import missing_key
 from ionian.spec.language.types import SortType
-from ionian.spec.quorums import majorities, of_size
 
 if TYPE_CHECKING:
     from ionian.spec.language.protocol import Protocol

@@ -49,7 +49,7 @@ BY_SPEC: Final[Mapping[str, tuple[Rule, ...]]] = {
 
 def is_shipped(protocol: type) -> bool:
     """Whether a class is one of the specs of `BY_SPEC`, and not a subclass or a user's copy."""
-    return protocol.__module__.startswith("spec.") and protocol.__name__ in BY_SPEC
+    return protocol.__module__.startswith("ionian.spec.") and protocol.__name__ in BY_SPEC
 
 
 def rules_of(protocol: type[Protocol]) -> dict[str, Rule]:

@@ -1,4 +1,4 @@
-"""The rules of `spec/raft_family/candidates.py`. Unlike all others, they are needed for progress."""
+"""The rules of `candidates.py`. Unlike all others, they are needed for progress."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The rules of `spec/raft_family/durable_raft.py`, in which a write takes time and a crash can tear it.
+"""The rules of `durable_raft.py`, in which a write takes time and a crash can tear it.
 
 Every write adds several steps to a run. So the searches need more constraints than those of Raft.
 """

@@ -46,7 +46,7 @@ class Replacement:
     def find(self) -> Any:
         """The function. Raises NotApplicable if there is none."""
         try:
-            return pkgutil.resolve_name(f"impl.{self.package}.{self.function}")
+            return pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
         except (AttributeError, ImportError):
             gone = f"impl.{self.package}.{self.function} is gone"
             raise NotApplicable(f'{gone}; plant "{self.name}" where its work is done now') from None
@@ -83,14 +83,16 @@ def planted(mutant: Replacement, folder: Path) -> None:
         "from tests.conformance.mutants import named\n"
         f"(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
     )
-    (folder / "impl" / "__init__.py").write_text(plant)
+    with (folder / "impl" / "__init__.py").open("a") as file:
+        file.write(plant)
 
 
 def hide(monkeypatch: Any, owner: type, hidden: str) -> None:
     """To the checker, a refactor has renamed an attribute of a class's instances."""
 
     def attribute(instance, name):
-        if name == hidden and sys._getframe(1).f_globals["__name__"].startswith("conformance"):
+        reader = sys._getframe(1).f_globals["__name__"]
+        if name == hidden and reader.startswith("ionian.conformance"):
             raise AttributeError(name, name=name, obj=instance)
         return object.__getattribute__(instance, name)
 

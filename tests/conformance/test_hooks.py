@@ -14,6 +14,6 @@ from tests.conformance.planting import REPOSITORY
 def test_a_hook_runs_for_each_file_of_its_implementation(name):
     hooks = (REPOSITORY / ".pre-commit-config.yaml").read_text()
     pattern = re.search(rf"id: refactor-{name}\n.*?files: (\S+)", hooks, re.DOTALL)[1]
-    code = Version(read_working_tree(REPOSITORY), f"impl.{name.replace('-', '_')}", "")
+    code = Version(read_working_tree(REPOSITORY), f"ionian.impl.{name.replace('-', '_')}", "")
     assert "impl/host/host.py" in code.trees
     assert [file for file in code.trees if not re.search(pattern, file)] == []

@@ -161,7 +161,7 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
 
     def noted(node, name):
         reader = sys._getframe(1).f_globals["__name__"]
-        if name in State.__slots__ and reader.startswith("conformance"):
+        if name in State.__slots__ and reader.startswith("ionian.conformance"):
             # The runs must also do without the proof's invariant.
             if name in OPTIONAL or ".proof." in reader:
                 raise AttributeError(name)

@@ -131,13 +131,13 @@ def test_a_hint_that_the_spec_refuses_is_shown_with_the_guard_and_its_values(mon
         "ionian.impl.raft.election.count_vote",
         lambda node, voter, granted: __import__(
             "ionian.impl.raft.election"
-        ).raft.election.become_leader(node),
+        ).impl.raft.election.become_leader(node),
     )
     monkeypatch.setattr(
         "ionian.impl.raft.core.election.count_vote",
         lambda node, voter, granted: __import__(
             "ionian.impl.raft.election"
-        ).raft.election.become_leader(node),
+        ).impl.raft.election.become_leader(node),
     )
     found = violation(lambda c: c.elect(1))
     (refusal,) = found.refusals
@@ -197,7 +197,13 @@ def test_every_sentence_is_for_a_guard_of_a_spec():
     """Where a rule or a guard changes its name, its sentence is to follow."""
     source = "".join(
         (ROOT / "spec" / name).read_text()
-        for name in ("raft.py", "deployed_raft.py", "members.py", "paxos.py", "multi_paxos.py")
+        for name in (
+            "raft.py",
+            "raft_family/deployed_raft.py",
+            "raft_family/members.py",
+            "paxos.py",
+            "paxos_family/multi_paxos.py",
+        )
     )
     assert [key for key in SENTENCES if key.rpartition(": ")[2] not in source] == []
 
@@ -228,7 +234,8 @@ def test_an_implementation_that_conforms(capsys, tmp_path):
     result = json.loads((tmp_path / "r.json").read_text())
     assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
     assert lines[1].startswith(
-        f"covered: impl/raft against spec/raft_family/deployed_raft.py, {result['events']:,} events, "
+        "covered: impl/raft against spec/raft_family/deployed_raft.py, "
+        f"{result['events']:,} events, "
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
     assert lines[3].startswith("  rarest situations: ")

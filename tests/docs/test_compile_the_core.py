@@ -20,7 +20,9 @@ TEXT = section("raft-core.md", "Compile the Raft core")
 
 
 def test_the_module_says_whether_it_is_compiled() -> None:
-    (command,) = re.findall(r'^python -c "(import impl\.raft[^"]*)"$', TEXT, flags=re.MULTILINE)
+    (command,) = re.findall(
+        r'^python -c "(import ionian\.impl\.raft[^"]*)"$', TEXT, flags=re.MULTILINE
+    )
     done = subprocess.run(
         [sys.executable, "-c", command], cwd=ROOT, capture_output=True, text=True, check=True
     )
@@ -36,7 +38,7 @@ def test_the_link_leads_to_the_rates() -> None:
 @pytest.mark.skipif(bool(compiled.missing()), reason=compiled.missing())
 def test_the_wheel_has_the_core_compiled_only_where_it_is_asked_for(tmp_path: Path) -> None:
     (command,) = re.findall(r"`IONIAN_COMPILE=1 (pip wheel [^`]*)`", TEXT)
-    for name in ("impl", "spec", "model_check", "proofs"):
+    for name in ("impl", "spec", "model_check", "proofs", "conformance", "ionian"):
         shutil.copytree(
             ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__", "*.so")
         )
@@ -52,7 +54,11 @@ def test_the_wheel_has_the_core_compiled_only_where_it_is_asked_for(tmp_path: Pa
         (wheel,) = tmp_path.glob("*.whl")
         names = zipfile.ZipFile(wheel).namelist()
         assert (
-            any(n.startswith("impl/raft/core.") and n.endswith(".so") for n in names) is extensions
+            any(n.startswith("ionian/impl/raft/core.") and n.endswith(".so") for n in names)
+            is extensions
         )
-        assert {"impl/raft/core.py", "impl/latency/topologies/three-zones.toml"} <= set(names)
+        assert {
+            "ionian/impl/raft/core.py",
+            "ionian/impl/latency/topologies/three-zones.toml",
+        } <= set(names)
         wheel.unlink()

@@ -23,7 +23,9 @@ QUICK = ["", ".commands checks", ".commands proofs", ".implementation"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
-    "-m ionian.generate.ledger FILE": "-m ionian.generate.ledger examples/protocols/fenced_lock_proof.py",
+    "-m ionian.generate.ledger FILE": (
+        "-m ionian.generate.ledger examples/protocols/fenced_lock_proof.py"
+    ),
     "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
     "-m ionian.generate.ledger raft": "-m ionian.generate.ledger paxos",
     "-m ionian.generate.ledger deployed-raft": "-m ionian.generate.ledger voting",
@@ -58,7 +60,7 @@ NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
 
 
 def test_the_tables_name_only_commands_that_are_shown():
-    assert {*SMALLER, *ELSEWHERE, "-m ionian.generate.lemma_pages"} <= PROGRAMS
+    assert {*SMALLER, *ELSEWHERE, "-m ionian.generate"} <= PROGRAMS
     assert "-m planted" in SELECTIONS
 
 

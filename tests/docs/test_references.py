@@ -29,7 +29,7 @@ def table(page, heading):
 
 def test_the_page_of_commands_is_current():
     is_current = reference.current(CLI) == CLI
-    assert is_current, "run: python -m ionian.generate.commands"
+    assert is_current, "run: python -m ionian.generate"
 
 
 def test_each_verdict_stands_beside_its_status():

@@ -19,7 +19,7 @@ def picture(value: Any) -> Any:
         *getattr(value, "__dict__", ()),
         *(name for cls in type(value).__mro__ for name in getattr(cls, "__slots__", ())),
     ]
-    if type(value).__module__.startswith("impl.") and names:
+    if type(value).__module__.startswith("ionian.impl.") and names:
         return {
             name: picture(getattr(value, name))
             for name in names

@@ -12,12 +12,12 @@ import sys
 from pathlib import Path
 
 import pytest
-from terminal import interrupted
 
 from ionian.cli.main import COMMANDS, run
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.running.trace import spec_reference
+from tests.terminal import interrupted
 
 BROKEN = [
     "paxos",

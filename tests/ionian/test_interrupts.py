@@ -21,7 +21,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from terminal import ROOT, all_gone
 
 from ionian import check
 from ionian.cli.main import run
@@ -29,6 +28,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.impl.raft.state import State
 from ionian.model_check.explore.native.searching import explorer
 from ionian.spec.abstract.consensus import Consensus
+from tests.terminal import ROOT, all_gone
 
 # The command line's work replaced: it interrupts itself where Python discards exceptions, once, and
 # would then go on to its end.

@@ -10,7 +10,6 @@ import shutil
 import subprocess
 
 import pytest
-from spec_files import load
 
 from ionian import check
 from ionian.cli.main import run
@@ -20,6 +19,7 @@ from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
+from tests.spec_files import load
 
 SMALL_PAXOS = Scope(acceptor=2, ballot=2, value=2)
 BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
@@ -28,7 +28,7 @@ BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
 JOBS = '''
 from enum import Enum
 
-from ionian.spec.language import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, \
+from ionian import Map, Option, Protocol, Scope, Set, Sort, action, invariant, record, \
 require
 
 

@@ -11,9 +11,9 @@ import threading
 from pathlib import Path
 
 import pytest
-from terminal import ROOT
 
 from ionian.cli.main import run
+from tests.terminal import ROOT
 
 BASE = """
 from ionian import Protocol, action, invariant

@@ -8,7 +8,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.generate import rule_pages as pages
-from ionian.generate.lemma_pages import HERE
+from ionian.generate.lemma_pages import FOLDER
 from ionian.model_check.prove.needs import Needs
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
@@ -40,8 +40,8 @@ def test_each_rule_has_a_stored_run():
 @pytest.mark.slow
 @pytest.mark.parametrize("name", pages.PAGES)
 def test_a_page_is_up_to_date(name):
-    is_current = pages.page(name) == (HERE / pages.file_of(name)).read_text(encoding="utf-8")
-    assert is_current, "run: python -m ionian.generate.lemma_pages"
+    is_current = pages.page(name) == (FOLDER / pages.file_of(name)).read_text(encoding="utf-8")
+    assert is_current, "run: python -m ionian.generate"
 
 
 @pytest.mark.long

@@ -14,14 +14,24 @@ from xml.etree import ElementTree
 import pytest
 
 from ionian.cli.main import run
-from ionian.generate.lemma_pages import PICTURE, PROOFS, README, guide, page, page_of, picture
+from ionian.generate.lemma_pages import (
+    FOLDER,
+    PICTURE,
+    PROOFS,
+    guide,
+    guide_of,
+    page,
+    page_of,
+    picture,
+)
 from ionian.model_check.prove.needs import Needs
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import anchor, formula
 from ionian.spec.language import ir
 
-TEXT = README.read_text(encoding="utf-8")
+GUIDES = {name: guide_of(name).read_text(encoding="utf-8") for name in ("raft", "paxos")}
+TEXT = "\n".join([*GUIDES.values(), (FOLDER / "README.md").read_text(encoding="utf-8")])
 
 
 def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
@@ -61,7 +71,7 @@ def needs_of(name):
 def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     text = page_of(name).read_text(encoding="utf-8")
     is_current = page(name) == text
-    assert is_current, "run: python -m ionian.generate.lemma_pages"
+    assert is_current, "run: python -m ionian.generate"
     assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
         needs_of(name).stated
     )
@@ -71,7 +81,7 @@ def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
 def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     text = PICTURE.read_text(encoding="utf-8")
     is_current = picture() == text
-    assert is_current, "run: python -m ionian.generate.lemma_pages"
+    assert is_current, "run: python -m ionian.generate"
     links = {
         a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")
     }
@@ -81,8 +91,8 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
 
 @pytest.mark.slow
 def test_the_sections_of_the_properties_are_up_to_date() -> None:
-    is_current = guide() == TEXT
-    assert is_current, "run: python -m ionian.generate.lemma_pages"
+    is_current = all(guide(name) == text for name, text in GUIDES.items())
+    assert is_current, "run: python -m ionian.generate"
 
 
 def test_the_argument_names_every_rule() -> None:

@@ -22,7 +22,7 @@ def translated(value, module):
     """A message in the classes of a release, as a transport would make it."""
     if type(value) is list:
         return [translated(item, module) for item in value]
-    package, _, name = type(value).__module__.partition(".")
+    package, _, name = type(value).__module__.removeprefix("ionian.").partition(".")
     if not package.startswith("impl"):
         return value
     parts = {field: translated(part, module) for field, part in fields_of(value).items()}

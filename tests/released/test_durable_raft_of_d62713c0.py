@@ -3,12 +3,12 @@
 import shutil
 
 import pytest
-from model_check.behaviour.specs import find_protocol
-from spec.durable_raft import DurableRaft
 
+from model_check.behaviour.specs import find_protocol
 from model_check.explore.spec_digest import spec_digest
 from model_check.prove.processes import IN_THIS_PROCESS
 from model_check.prove.proof import Selection, prove
+from spec.durable_raft import DurableRaft
 from spec.language import ScopeError
 from tests.released.surface import STORED
 

@@ -11,7 +11,6 @@ from pathlib import Path
 import networkx as nx
 import pytest
 import z3
-from spec.consensus import Consensus
 
 import ionian
 from impl.simulation.cluster import Cluster
@@ -21,6 +20,7 @@ from impl.simulation.network import Link
 from impl.simulation.simulation import Simulation
 from ionian.cli.main import run
 from ionian.report.check import console
+from spec.consensus import Consensus
 from tests.released.surface import STORED, json_of
 
 PROJECT = Path(__file__).parents[2] / "pyproject.toml"

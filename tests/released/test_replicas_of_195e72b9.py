@@ -59,6 +59,9 @@ class Load:
 
     async def start(self, nodes, code):
         self._patch.setattr(processes, "_ROOT", code)
+        # Only the former name leads to the code of the release.
+        program = (*processes.PROGRAM[:-1], "impl.runtime.testing.member")
+        self._patch.setattr(processes, "PROGRAM", program)
         await self.nodes.start(nodes)
 
     async def call(self, node, name, *arguments):

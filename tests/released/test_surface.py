@@ -10,9 +10,9 @@ from pathlib import Path
 from types import GenericAlias
 
 import pytest
-from spec.former_names import present_name
 
 import ionian
+from spec.former_names import present_name
 from tests.released import surface
 from tests.released.surface import json_of
 

@@ -54,10 +54,9 @@ def test_a_spec_that_is_too_deep_to_translate(command, ionian, changed, tmp_path
 def test_a_folder_with_the_name_of_a_package(ionian, changed, tmp_path):
     (tmp_path / "spec").mkdir()
     (tmp_path / "spec/simple.py").write_text((CASES / "simple.py").read_text())
-    status, text = ionian(f"check {changed('two_files.py', {'from simple': 'from spec.simple'})}")
-    assert (status, "write `from .spec...`" in text) == (2, True)
-    mended = changed("two_files.py", {"from simple": "from .spec.simple"})
-    assert ionian(f"refine {mended} {tmp_path}/spec/simple.py")[0] == 0
+    for module in ("spec.simple", ".spec.simple"):
+        file = changed("two_files.py", {"from simple": f"from {module}"})
+        assert ionian(f"refine {file} {tmp_path}/spec/simple.py")[0] == 0
 
 
 @pytest.mark.slow

@@ -57,7 +57,7 @@ def _text(value: object, depth: int = 0) -> str:
         return ""
     if isinstance(value, Mapping):
         value = [*value.items()]
-    elif type(value).__module__.startswith("impl.") and not isinstance(value, tuple):
+    elif type(value).__module__.startswith("ionian.impl.") and not isinstance(value, tuple):
         value = [object.__getstate__(value)]
     if not isinstance(value, list | tuple | deque | set | frozenset):
         return ""

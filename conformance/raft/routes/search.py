@@ -1,4 +1,7 @@
-"""Lets the explorer find routes: `python -m ionian.conformance.raft.routes.search [PART_OF_A_NAME]`."""
+"""Lets the explorer find routes.
+
+Run `python -m ionian.conformance.raft.routes.search [PART_OF_A_NAME]`.
+"""
 
 from __future__ import annotations
 

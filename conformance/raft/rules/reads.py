@@ -8,7 +8,7 @@ The code may answer only reads that the spec has answered.
 There is one exception. A leader with a lease, or the only voter, answers at once. The spec sees a
 leader as of its last Ready, and may not know yet that it can. Such an answer has no step.
 
-`judging/reads.py` checks the index of every answer. Unless there is a lease, it also checks that
+`judges/reads.py` checks the index of every answer. Unless there is a lease, it also checks that
 the node has really heard from a quorum.
 """
 

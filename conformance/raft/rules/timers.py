@@ -12,7 +12,7 @@ It **must not** restart at any other event. Otherwise a node that cannot win kee
 It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
 If the node shows `election_elapsed`, a wrong restart is found at once.
 Voters and next voters stand, until the configuration without them is committed
-(`spec/raft_family/candidates.py`). The timer of any other node is free, but that node must not stand.
+(`candidates.py`). The timer of any other node is free, but that node must not stand.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
 a quorum within one timeout stays. Without CheckQuorum, it always stays.

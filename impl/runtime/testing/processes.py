@@ -15,6 +15,7 @@ from pathlib import Path
 
 from msgspec import DecodeError, json, msgpack
 
+from ionian.folders import PACKAGE
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.tasks import Tasks
 from ionian.impl.runtime.testing import member
@@ -25,7 +26,7 @@ PROGRAM: Sequence[str] = (sys.executable, "-P", "-m", member.__name__)
 ELECTION_TIMEOUT = 0.4
 PATIENCE = 60.0
 """Seconds after which a cluster without faults counts as stuck."""
-_ROOT = Path(__file__).parents[3]
+_ROOT = PACKAGE.parent
 
 
 class RunFailed(Exception):

@@ -8,7 +8,6 @@ from typing import Any
 
 from ionian.model_check.prove.ledger import read_ledger
 from ionian.model_check.prove.needs import Needs
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.model_check.study.dominoes import Dominoes, dominoes
 from ionian.proofs import shipped_proof
@@ -16,6 +15,7 @@ from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
 from ionian.shipped_proofs.rules.runs import counterexample, of_stories
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import rule_id
 from ionian.spec.rules import Rule, is_shipped, rules_of
 

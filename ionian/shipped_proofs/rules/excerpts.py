@@ -10,10 +10,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from ionian.folders import folder_of
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.source import comment_above, module_tree, statement_at, statements_around
 
-ROOT = Path(__file__).parents[2]
+ROOT = folder_of("proofs").parent
 _MARK = re.compile(r"\s*# Rule: (.+)\.")
 _LONGEST = 12
 """Of a longer `if` or loop, an excerpt shows only the head and the first statement."""

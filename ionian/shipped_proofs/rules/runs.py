@@ -1,4 +1,7 @@
-"""The run that breaks a spec without a rule. `python -m ionian.shipped_proofs.rules.runs [SPEC...]` finds them."""
+"""The run that breaks a spec without a rule.
+
+`python -m ionian.shipped_proofs.rules.runs [SPEC...]` finds them.
+"""
 
 from __future__ import annotations
 
@@ -7,9 +10,9 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cache
-from pathlib import Path
 
 from ionian.model_check.explore.rule_removal import experiments_for, run_experiment
+from ionian.model_check.prove.record_files import RECORDS
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.model_check.shared.verdicts.verdict import violation
@@ -21,7 +24,7 @@ from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.errors import ScopeError
 from ionian.spec.rules import is_shipped, rules_of
 
-FILE = Path(__file__).with_name("runs.json")
+FILE = RECORDS / "runs.json"
 SPECS = ("raft", "deployed-raft", "durable-raft", "voting", "paxos", "multi-paxos")
 """The proved specs that have rules of their own. A run is kept for the first spec with its rule."""
 

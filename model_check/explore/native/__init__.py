@@ -70,17 +70,9 @@ Each of these parts imports only from those after it:
 - `searching/`: breadth-first searches and random walks.
 - `generating/` writes the program, and `storing/` keeps the states.
 - `compiling/`: the compiler, and the loops that it compiles.
-
-`former_names.py` keeps the imports of earlier releases working.
 """
 
-import sys
-
 from ionian.model_check.explore.native.choice import explore, explore_for, source
-from ionian.model_check.explore.native.former_names import FormerNames
 from ionian.model_check.explore.native.searching.random_walks import walk
 
 __all__ = ["explore", "explore_for", "source", "walk"]
-
-# First, because the finder of an editable install may claim any name below its packages.
-sys.meta_path.insert(0, FormerNames())

@@ -20,7 +20,7 @@ from typing import Any
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from ionian.spec.language import Protocol, State
 from ionian.spec.language.context import activate
-from ionian.spec.language.errors import short_path
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.live.functions import Definition, name_after_super
 from ionian.spec.language.live.reading import reading_of
 from ionian.spec.language.values import Undefined, show, sort_key
@@ -139,11 +139,6 @@ def _explain_types(protocol: Protocol, state: State) -> Explanation:
     return Explanation(
         TYPE_INVARIANT, doc, place, types, place, (), tuple((n, show(state[n])) for n in wrong)
     )
-
-
-def shown_place(file: str, line: int) -> str:
-    """A place as messages show it."""
-    return f"{short_path(file)}:{line}"
 
 
 def text_of(node: ast.expr, file: str) -> str:

@@ -25,7 +25,6 @@ from ionian.model_check.shared.explaining.explain import (
     narrow,
     parts_of,
     reads,
-    shown_place,
     text_of,
     with_super,
 )
@@ -33,7 +32,7 @@ from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_
 from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
 from ionian.spec.language.choices import initial_choices
 from ionian.spec.language.context import activate
-from ionian.spec.language.errors import EmptyChannel, LeavesScope
+from ionian.spec.language.errors import EmptyChannel, LeavesScope, shown_place
 from ionian.spec.language.live.reading import reading_of, until_read_again
 from ionian.spec.language.source import module_tree
 from ionian.spec.language.types import BOOL

@@ -20,10 +20,10 @@ from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from types import ModuleType
 
+from ionian.folders import FOLDERS
+from ionian.former.names.finder import forget_aliases
 from ionian.spec.language.live.bytecode import is_library
 from ionian.spec.language.source import read_text, top_level, tree_of_text
-
-OWN_PACKAGES = ("spec", "proofs", "impl", "conformance")
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ class _Importer:
     ) -> ModuleSpec | None:
         """Python's own answer, with another loader. None leaves a library to Python."""
         found = PathFinder.find_spec(name, path, target)
-        if found is None or name.partition(".")[0] in OWN_PACKAGES:
+        if found is None or name.partition(".")[0] == "ionian":
             return None
         if found.origin is None and not any(
             map(is_library, found.submodule_search_locations or ())
@@ -107,7 +107,8 @@ def import_file(file: Path) -> ModuleType:
 def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
     importlib.invalidate_caches()
     importer = _Importer()
-    above = [str(package.parent)] if package and str(package.parent) not in sys.path else []
+    roots = [*([package.parent] if package else []), *_projects(folder)]
+    above = [root for root in dict.fromkeys(map(str, roots)) if root not in sys.path]
     sys.path[:] = [str(folder), *sys.path, *above]
     _forget_names(package)
     sys.meta_path.insert(sys.meta_path.index(PathFinder), importer)
@@ -123,21 +124,29 @@ def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
         )
 
 
+def _projects(folder: Path) -> Iterator[Path]:
+    """The folders from which a spec may mean the user's `spec.paxos`, and must not get Ionian's."""
+    yield from (above.parent for above in (folder, *folder.parents) if above.name in FOLDERS)
+    if any(Path(name + ending).exists() for name in FOLDERS for ending in ("", ".py")):
+        yield Path.cwd()
+
+
 def _forget_names(package: Path | None) -> None:
     """Free the names that this spec could import: they may mean other files now, or changed ones.
 
     The loader brings back the modules that are still valid.
     """
+    forget_aliases()
     for name, module in list(_imported.items()):
         top = name.partition(".")[0]
-        if PathFinder.find_spec(top) or (package and top == _spare_name(package)):
+        if top in FOLDERS or PathFinder.find_spec(top) or (package and top == _spare_name(package)):
             del _imported[name]
             if sys.modules.get(name) is module:
                 del sys.modules[name]
 
 
 def _spare_name(package: Path) -> str:
-    """A name for a package whose own is taken, as `spec` is by Ionian."""
+    """A name for a package whose own is taken, or cannot be imported."""
     return f"ionian_package_{hashlib.sha256(bytes(package)).hexdigest()[:8]}"
 
 

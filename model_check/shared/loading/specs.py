@@ -8,8 +8,9 @@ import traceback
 from pathlib import Path
 from typing import Any
 
-from ionian import spec
-from ionian.model_check.shared.loading.spec_modules import OWN_PACKAGES, import_file
+from ionian.folders import FOLDERS, PACKAGE, source_of
+from ionian.former.names.modules import SPLIT, present_module
+from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean, nearest_or
 from ionian.spec.language.protocol import refresh
@@ -44,6 +45,14 @@ GROUPS = {
 SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 """The names of the shipped specs."""
 
+_MODULES = (
+    "ionian.spec.{}",
+    "ionian.spec.abstract.{}",
+    "ionian.spec.paxos_family.{}",
+    "ionian.spec.raft_family.{}.protocol",
+    "ionian.spec.raft_family.{}",
+)
+
 
 def find_protocol(reference: str) -> type[Protocol]:
     """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`.
@@ -63,11 +72,9 @@ def find_protocol(reference: str) -> type[Protocol]:
 def file_of(reference: str) -> Path:
     """The file of SPEC. It is not read, so it may have errors."""
     where, _ = _located(reference)
-    return (
-        where.resolve()
-        if isinstance(where, Path)
-        else Path(spec.__file__).parents[1] / f"{where.replace('.', '/')}.py"
-    )
+    file = where.resolve() if isinstance(where, Path) else source_of(where)
+    assert file is not None
+    return file
 
 
 def _located(reference: str) -> tuple[Path | str, str]:
@@ -89,6 +96,8 @@ def _located(reference: str) -> tuple[Path | str, str]:
                 f"{Path(path)} is a folder; name a file in it: {Path(path, 'my_protocol.py')}"
             )
         if not Path(path).is_file():
+            if moved := _moved_file(Path(path)):
+                return moved, name
             raise SpecError(
                 f"there is no file {path}; check the path, or see `ionian list` for the specs that "
                 "come with Ionian"
@@ -97,10 +106,21 @@ def _located(reference: str) -> tuple[Path | str, str]:
     if not shipped:
         known = f"the specs are {', '.join(SHIPPED)}; for one of your own, write path/to/file.py"
         raise SpecError(f"unknown spec `{reference}`; {known}{did_you_mean(reference, SHIPPED)}")
-    module = reference.replace("-", "_")
-    return f"spec.{module}.protocol" if Path(spec.__file__).with_name(
-        module
-    ).is_dir() else f"spec.{module}", ""
+    stem = reference.replace("-", "_")
+    modules = (pattern.format(stem) for pattern in _MODULES)
+    return next(filter(source_of, modules)), ""
+
+
+def _moved_file(path: Path) -> Path | None:
+    """The present place of a file of an earlier release. Stored traces name proofs by path."""
+    root = PACKAGE.parent.resolve()
+    if path.suffix != ".py" or not path.resolve().is_relative_to(root):
+        return None
+    parts = path.resolve().relative_to(root).with_suffix("").parts
+    if parts[0] not in FOLDERS or not all(map(str.isidentifier, parts)):
+        return None
+    module = present_module(".".join(parts))
+    return source_of(SPLIT.get(module, (module,))[0])
 
 
 def _load(path: Path) -> Any:
@@ -140,14 +160,11 @@ def _load(path: Path) -> Any:
 
 
 def _taken_name(error: BaseException) -> str:
-    """Advice if an import has found Ionian's package in place of the user's folder."""
-    package = (error.name or "").partition(".")[0] if isinstance(error, ImportError) else ""
-    if package not in OWN_PACKAGES:
+    """Advice if an import may mean Ionian's module, but has gone to the user's of that name."""
+    name = (error.name or "") if isinstance(error, ImportError) else ""
+    if name.partition(".")[0] not in FOLDERS or not source_of(present_module(name)):
         return ""
-    return (
-        f"; `{package}` is a package of Ionian. For a folder of your own, rename it, "
-        f"or write `from .{package}...`"
-    )
+    return f"; if you mean Ionian's module, import `{present_module(name)}`"
 
 
 def _only(module: Any, name: str, where: str) -> type[Protocol]:

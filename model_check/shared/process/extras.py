@@ -8,7 +8,9 @@ import shutil
 import sys
 from pathlib import Path
 
-_ROOT = Path(__file__).parents[2]
+from ionian.folders import PACKAGE
+
+_ROOT = PACKAGE.parent
 
 
 def install_command(extra: str) -> str:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ionian.model_check.shared.explaining.explain import shown_place
 from ionian.spec.language import Step, ir
+from ionian.spec.language.errors import shown_place
 
 
 def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None]]:

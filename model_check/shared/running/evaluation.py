@@ -51,7 +51,7 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import SparseMap, Undefined, show
 
 _LANGUAGE = Path(ionian.spec.language.__file__).parent
-_OWN = (Path(__file__).parent, _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edge")
+_OWN = (*Path(__file__).parents[1].iterdir(), _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edge")
 """The folders whose lines an error of a spec never names."""
 
 

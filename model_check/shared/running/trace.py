@@ -137,13 +137,20 @@ def scope_option(name: str, spec: Protocol | type[Protocol] | None = None) -> st
     return f"--{option[:-1]}ies" if re.search(r"[^aeiou]y$", option) else f"--{option}s"
 
 
+def shipped_name(cls: type) -> str:
+    """The name of a shipped spec on the command line. Empty for a class of any other module."""
+    if not cls.__module__.startswith("ionian.spec."):
+        return ""
+    return cls.__module__.removesuffix(".protocol").rpartition(".")[2].replace("_", "-")
+
+
 def spec_reference(cls: type[Protocol]) -> str:
     """The name of a protocol on the command line.
 
     A shipped one has a name like `replicated-log`. Others are `path/to/file.py:Class`.
     """
-    if cls.__module__.startswith("spec."):
-        return cls.__module__.split(".")[1].replace("_", "-")
+    if name := shipped_name(cls):
+        return name
     file = Path(cls.ir.place.file)
     whole, here = Path(os.path.normpath(file.absolute())), Path.cwd()
     return (

@@ -57,7 +57,9 @@ def uncalled_methods(spec: type[Protocol]) -> list[str]:
             if isinstance(mark.argument, StageMark):
                 named |= {getattr(helper, "__name__", "") for helper in mark.argument.helpers()}
     # A shipped proof keeps its released definitions for the lemmas of users.
-    named.update(name for owner, name, _ in functions if owner.__module__.startswith("proofs."))
+    named.update(
+        name for owner, name, _ in functions if owner.__module__.startswith("ionian.proofs.")
+    )
     unnamed = ((owner, name) for owner, name, _ in functions if name not in named)
     return list(dict.fromkeys(name for owner, name in unnamed if _is_of_spec(reading, owner, name)))
 

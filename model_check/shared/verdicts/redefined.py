@@ -93,7 +93,7 @@ def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:
             if hidden.kind or not (hidden.owner and last.owner):
                 continue
             own, base = _protocol_of(last.owner, classes), _protocol_of(hidden.owner, classes)
-            is_meant = own is base or own.is_variant or own.__module__.startswith("spec.")
+            is_meant = own is base or own.is_variant or own.__module__.startswith("ionian.spec.")
             is_named = changed is not None and name in changed.names
             if not is_meant and not is_named and name in _helpers_and_claims(base.ir):
                 names.append(f"{name} of {hidden.owner.__name__}")

@@ -12,6 +12,8 @@ from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
+from ionian.folders import path_of
+
 _ALWAYS_ALIKE = {
     "abc", "bisect", "collections", "dataclasses", "enum", "functools", "itertools", "json",
     "logging", "math", "operator", "re", "struct", "types", "typing",
@@ -59,7 +61,7 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
             name = alias.asname or alias.name.partition(".")[0]
             source = package if getattr(node, "level", 0) else getattr(node, "module", alias.name)
             parts.append(_Part(name, {alias.name}, []))
-            if source.partition(".")[0] not in (package, *_ALWAYS_ALIKE):
+            if path_of(source).partition("/")[0] not in (package, *_ALWAYS_ALIKE):
                 foreign.add(name)
     for name, nodes in bodies:
         parts.append(part := _Part(name, set(), []))

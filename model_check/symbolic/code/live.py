@@ -24,6 +24,7 @@ from types import (
 )
 from typing import Any, TypeGuard, get_args, get_origin
 
+from ionian.folders import path_of
 from ionian.model_check.symbolic.code import admission, hooks
 from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.assignments import assignments_to
@@ -102,7 +103,7 @@ class Program(hooks.Program):
         found = pkgutil.walk_packages(getattr(root, "__path__", []), f"{package}.")
         for name in [package, *sorted(module.name for module in found)]:
             self._visit(importlib.import_module(name), name)
-        if used := read_from_outside(self._modules, package.partition(".")[0]):
+        if used := read_from_outside(self._modules, path_of(package).partition("/")[0]):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self.outline = self._outline.hexdigest()

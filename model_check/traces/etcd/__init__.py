@@ -1,4 +1,4 @@
-"""Traces of etcd's Raft library (build tag `with_tla`), checked against `spec/raft_family/etcd_raft/`.
+"""Traces of etcd's Raft library (build tag `with_tla`), checked against `etcd_raft/`.
 
 A line is a step of the spec, or a moment within one. The library does not trace everything:
 finished writes, reports of lost messages, compaction, pre-votes and rejected membership changes are

@@ -1,4 +1,4 @@
-"""Ionian's own trace format, one JSON object a line, checked against `spec/raft_family/any_raft.py`.
+"""Ionian's own trace format, one JSON object a line, checked against `any_raft.py`.
 
 `docs/traces.md` describes the format.
 
@@ -22,7 +22,7 @@ node to the state shown. Every field is compared. A message that is sent must be
 node has made (`checker.py`, which also checks the order of lines).
 
 **Correct Rafts differ from Figure 2.** They send late, know less and say less than the spec's
-nodes. `spec/raft_family/any_raft.py` has steps for this, and `late_messages.py` decides about a message that
+nodes. `any_raft.py` has steps for this, and `late_messages.py` decides about a message that
 leaves after its moment. The spec may know more than a node: knowledge only permits steps. So a node
 may show a lower commit index than the spec's.
 

@@ -1,6 +1,6 @@
 """Changes of members: who votes, as each node knows it from its log.
 
-The rules stand in `spec/raft_family/members.py`. This module translates configurations for the spec, and has
+The rules stand in `members.py`. This module translates configurations for the spec, and has
 the sentences for broken rules.
 
 Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman,

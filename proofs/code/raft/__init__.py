@@ -1,4 +1,4 @@
-"""The proof that each call of `impl/raft` is some steps of `spec/raft_family/durable_raft.py`, or none.
+"""The proof that each call of `impl/raft` is some steps of `durable_raft.py`, or none.
 
 `proofs/code/README.md` has the argument. Each obligation starts from any node that satisfies the
 invariant, makes one call, takes the spec's steps for it, and claims the invariant again.

@@ -1,7 +1,7 @@
 """What the proof of `impl/raft` covers, assumes and leaves out.
 
 The obligations, the verdict and `docs/evidence.md` come from this file. After a change
-here, run `python -m ionian.generate.proof_scopes`.
+here, run `python -m ionian.generate`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The parts of the proof of `spec/raft_family/deployed_raft.py`, in the order in which to read them.
+"""The parts of the proof of `deployed_raft.py`, in the order in which to read them.
 
-`README.md` explains the argument, and `../deployed_raft.py` puts the parts together.
+`README.md` explains the argument, and `proof.py` puts the parts together.
 
 - `history.py`: history variables, and the definitions that the lemmas use.
 - `logs.py`: logs with snapshots and lost writes; intact entries survive.

@@ -1,4 +1,4 @@
-"""The margin for clock drift: why real timers end in the order that `spec/raft_family/reads.py` requires."""
+"""The margin for clock drift: why real timers end in the order that `reads.py` requires."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def margin_covers_drift() -> z3.BoolRef:
 
 
 def timers_keep_their_bounds(wait: Callable[[z3.ArithRef, z3.ArithRef], z3.ArithRef]) -> z3.BoolRef:
-    """The two bounds of `spec/raft_family/durable_raft.py`, for a timer that has run for `age` in true time."""
+    """The two bounds of `durable_raft.py`, for a timer that has run for `age` in true time."""
     age, shown, lease, drift = z3.Reals("age shown lease drift")
     given = [
         z3.And(lease > 0, drift >= 0, drift < 1, age >= 0),

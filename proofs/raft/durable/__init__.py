@@ -1,6 +1,6 @@
 """The parts of the proof of `spec/raft_family/durable_raft.py`, in the order in which to read them.
 
-`../durable_raft.py` explains the argument, and puts the parts together.
+`proof.py` explains the argument, and puts the parts together.
 
 - `history.py`: history variables, and the definitions that the lemmas use.
 - `votes.py`: only written votes elect a leader.

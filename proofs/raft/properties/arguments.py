@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ionian.model_check.study.record import Claim, CodeNote, Property
-from ionian.proofs.raft.properties import stories as stories
+from ionian.proofs.raft.properties import stories
 from ionian.spec.rules import raft as rules
 
 ELECTION_SAFETY = Property(

@@ -1,4 +1,4 @@
-"""Nodes in `spec/raft_family/etcd_raft/`: their state, elections, terms and disks. `replication.py` extends it.
+"""Nodes in `etcd_raft/`: their state, elections, terms and disks. `replication.py` extends it.
 
 Sections are those of Ongaro's dissertation (2014).
 """

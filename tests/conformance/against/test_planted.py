@@ -8,6 +8,7 @@ from ionian.conformance.against.bench import Bench, RunName, Way
 from ionian.conformance.against.revision import Revision, read_working_tree
 from ionian.conformance.against.versions import Versions, root
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
+from ionian.folders import path_of
 from tests.conformance.mutants import everyone
 
 QUICK = ("a candidate leads with one vote too few", "Promise leaves before the promise is on disk")
@@ -37,7 +38,7 @@ def runs_of(name):
 
 def take_as_edited(bench, function):
     """A planted mistake changes no file, so no digest shows it."""
-    name = f"{function.__module__.replace('.', '/')}.py:{function.__qualname__}"
+    name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
     same = bench._measure(bench._new)
     distance = same._replace(new=1 << 8 * same.places[name]) if name in same.places else None
     bench._distance = lambda _: distance

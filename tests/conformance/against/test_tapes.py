@@ -102,7 +102,7 @@ def cached(): pass
     "change", ["SEEN.append(1)", "Node.last = 1", "Node().vote()", "NOBODY.term = 1", "LAST = 1"]
 )
 def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
-    module = ModuleType("impl.sharing")
+    module = ModuleType("ionian.impl.sharing")
     monkeypatch.setitem(sys.modules, module.__name__, module)
     exec(SHARING, vars(module))
     shared = Shared((module.__name__,))

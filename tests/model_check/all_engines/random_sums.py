@@ -15,12 +15,11 @@ from unittest import mock
 
 sys.path.extend(
     str(Path(__file__).parent / folder)
-    for folder in ("..", "../bounded", "../explore/native", "../prove", "../..", "../../..")
+    for folder in ("..", "../bounded", "../explore/native", "../prove", "../../..")
 )
 import differential
 from agreement import agree_folded
 from random_agreement import false_claims, is_proved
-from spec_files import load
 
 from ionian.model_check.explore.contract import NotCompilable, Options
 from ionian.model_check.prove.provable import check_provable
@@ -30,6 +29,7 @@ from ionian.spec.language import NotEnabled, SpecError, State
 from ionian.spec.language.edge.running import UNDEFINED
 from ionian.spec.language.errors import HistoryOverflow, LeavesScope
 from ionian.spec.language.protocol import Overgrown
+from tests.spec_files import load
 
 SPEC = """
 from ionian.spec.language import *

@@ -16,11 +16,10 @@ from pathlib import Path
 
 sys.path.extend(
     str(Path(__file__).parent / folder)
-    for folder in (".", "..", "../explore/native", "../prove", "../..", "../../..")
+    for folder in (".", "..", "../explore/native", "../prove", "../../..")
 )
 from rewritings import ADDITIONS, REWRITINGS, protocols_in
 from spec_families import FAMILIES
-from spec_files import load
 
 from ionian import check, prove, refine, simulate
 from ionian.model_check.bounded.bmc import bmc
@@ -33,6 +32,7 @@ from ionian.report.printing import console
 from ionian.spec.language import IonianError, Scope, ir
 from ionian.spec.language.errors import InternalError
 from ionian.spec.language.protocol import sort_option
+from tests.spec_files import load
 
 _FUTURE = "from __future__ import annotations\n"
 _SIZES = {"Node": 2, "Item": 1, "Term": 2, "Index": 1, "Clock": 2, "ChannelSlot": 2}

@@ -17,7 +17,6 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
 from differential import random_state
 from random_counting import Counting
 from random_protocols import Generator, at_scope
-from spec_files import load
 
 from ionian.model_check.bounded import steps as finite_steps
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
@@ -27,6 +26,7 @@ from ionian.model_check.bounded.values import MASK_LIMIT
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, SpecError, State, Step, ir
 from ionian.spec.language.protocol import within_scope
+from tests.spec_files import load
 
 UNDEFINED = "undefined"
 MOST_MEMBERS = 4

@@ -188,7 +188,7 @@ UNDEFINED = '''"""A field of None."""
 
 from __future__ import annotations
 
-from ionian.spec.language import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, \
+from ionian import Map, Option, Ordered, Protocol, Scope, Sort, action, invariant, record, \
 require
 
 

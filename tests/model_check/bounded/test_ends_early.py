@@ -12,10 +12,10 @@ import sys
 from pathlib import Path
 
 import pytest
-from terminal import interrupted
 
 from ionian.cli import main
 from ionian.cli.main import run
+from tests.terminal import interrupted
 
 ROOT = Path(__file__).parents[3]
 

@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from most_memory import MOST
 
 from ionian.model_check.explore import memory
+from tests.most_memory import MOST
 
 MB = 1_000_000
 

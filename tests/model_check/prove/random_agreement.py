@@ -18,7 +18,6 @@ from agreement import UNDEFINED, agree_folded, steps, value_of
 from differential import random_state
 from random_protocols import Generator
 from random_updates import Updates
-from spec_files import load
 from structure_agreement import Agreement
 
 from ionian.model_check.bounded.values import MASK_LIMIT
@@ -26,6 +25,7 @@ from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from ionian.model_check.prove.prover import Limits, Prover
 from ionian.spec.language import Protocol, Scope, SpecError, State
+from tests.spec_files import load
 
 SECONDS = 0.5
 """The time for each query. Without an answer, the prover claims nothing."""

@@ -44,7 +44,7 @@ def test_the_pip_of_another_python_is_not_used(activated, monkeypatch, has_pip):
 
 
 def test_a_place_in_an_environment_below_the_current_folder_is_short(tmp_path, monkeypatch):
-    packages = tmp_path / ".venv" / "lib" / "site-packages"
+    packages = tmp_path / ".venv" / "lib" / "site-packages" / "ionian"
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(errors, "_INSTALLED", packages)
     assert errors.short_path(str(packages / "spec" / "raft.py")) == "spec/raft.py"

@@ -24,7 +24,6 @@ from random_idioms import Idioms
 from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, COLOUR, NODE, TERM, written
-from spec_files import load
 
 from ionian.model_check.explore import interpreter
 from ionian.model_check.explore.check import check
@@ -33,6 +32,7 @@ from ionian.model_check.tla import export, expressions
 from ionian.model_check.tla.layout import atom
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError
 from tests.model_check.tlc import JAR, judge
+from tests.spec_files import load
 
 COUNT = 5
 """Random protocols of each kind. Java takes seconds to start."""

@@ -17,9 +17,9 @@ from random_counting import Counting
 from random_protocols import Generator, at_scope
 from run_agreement import agree_along
 from shipped import SMALL
-from spec_files import load
 
 from ionian.spec.language import Protocol, SpecError
+from tests.spec_files import load
 
 
 def random_protocol(seed: int, folder: Path) -> tuple[Protocol | None, random.Random]:

@@ -45,7 +45,7 @@ def edited(*edits):
         patch = stack.enter_context(pytest.MonkeyPatch.context())
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         for name in {edit.module for edit in edits}:
-            module = importlib.import_module(f"impl.{name}")
+            module = importlib.import_module(f"ionian.impl.{name}")
             before = text = Path(module.__file__).read_text()
             for edit in [edit for edit in edits if edit.module == name]:
                 quoted, instead = requoted(text, edit.old, edit.new)

@@ -231,7 +231,7 @@ def _python(folder, *words):
 
 
 def _copy_with(folder, *edits):
-    for package in ("impl", "conformance"):
+    for package in ("impl", "conformance", "proofs"):
         if not (folder / package).exists():
             shutil.copytree(
                 ROOT / package, folder / package, ignore=shutil.ignore_patterns("__pycache__")

@@ -27,7 +27,7 @@ from tests.proofs.code.editing import Edit, edited, prove_calls
 
 def test_the_manual_has_the_scopes():
     page = PAGE.read_text()
-    assert renewed(page) == page, "run `python -m ionian.generate.proof_scopes`"
+    assert renewed(page) == page, "run `python -m ionian.generate`"
 
 
 @pytest.mark.parametrize("scope", [RAFT, FIXED, PAXOS], ids=["raft", "fixed", "paxos"])

@@ -131,7 +131,8 @@ def test_the_digest_is_the_same_in_every_process(load_spec):
     """A saved search rests on it, and Python orders a set of enumerations by random hashes."""
     spec = load_spec(FLOOD)
     program = (
-        "import sys, pathlib; from ionian.model_check.shared.loading.spec_modules import import_file;"
+        "import sys, pathlib;"
+        "from ionian.model_check.shared.loading.spec_modules import import_file;"
         "from ionian.model_check.explore.spec_digest import spec_digest;"
         "print(spec_digest(import_file(pathlib.Path(sys.argv[1])).Flood.ir))"
     )

@@ -17,7 +17,8 @@ SMALL = Scope(acceptor=1, ballot=2, slot=1, value=1)
 def subclass(tmp_path):
     def make(line):
         file = tmp_path / "mine.py"
-        imports = "from ionian.spec.language import *\nfrom ionian.spec.paxos_family.multi_paxos import MultiPaxos\n"
+        imports = "from ionian.spec.language import *\n"
+        imports += "from ionian.spec.paxos_family.multi_paxos import MultiPaxos\n"
         file.write_text(f"{imports}class Mine(MultiPaxos):\n    {line}\n")
         return find_protocol(str(file))
 

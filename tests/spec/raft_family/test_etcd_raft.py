@@ -1,4 +1,4 @@
-"""`spec/raft_family/etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
+"""`etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
 its majorities mean.
 
 What each rule prevents stands in `test_etcd_raft_rules.py`.

@@ -4,7 +4,8 @@
 - `nodes.py`: starts and kills replicas. `store.py`: their object. `load.py`: their clients.
 - `faults.py`: what goes wrong.
 - `run.py`: when it does, and the operator's calls. `lasting.py`: faults that never end.
-- `subject.py`: the replicas before the judge of `impl/progress_judge`. `service.py`: what it is asked.
+- `subject.py`: the replicas before the judge of `impl/progress_judge`. `service.py`: what it is
+  asked.
 - `objects/`: a last episode, with locks, queues, restores and classes that change.
 
 Not simulated: TLS, threads that overlap with the event loop, and the time that computing takes.

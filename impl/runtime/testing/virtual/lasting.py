@@ -1,4 +1,4 @@
-"""An episode in which all but a quorum stays broken. The judge of `impl/progress_judge` is its client."""
+"""An episode in which all but a quorum stays broken. The judge of progress is its client."""
 
 from __future__ import annotations
 

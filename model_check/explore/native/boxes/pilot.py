@@ -58,7 +58,7 @@ def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
 def _small_scope(spec: type[Protocol]) -> Scope | None:
     """The default scope. A variant that raises that of a shipped spec does not make it small."""
     own = spec.default_scope
-    shipped = next(base for base in spec.__mro__ if base.__module__.startswith("spec."))
+    shipped = next(base for base in spec.__mro__ if base.__module__.startswith("ionian.spec."))
     known = getattr(shipped, "default_scope", None)
     return own.replace(**known.sizes) if own and known else own
 

@@ -10,11 +10,7 @@ it was at the beginning of the walk. So the interpreter can repeat the walk. `gu
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Hash, Word
 from ionian.model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
     FULL,

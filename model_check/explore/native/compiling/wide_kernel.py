@@ -8,12 +8,7 @@ About one in a hundred others passes it.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    UInt32,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Hash, UInt32, Word
 from ionian.model_check.explore.native.compiling.runtime import (
     extra_at,
     holds_print,

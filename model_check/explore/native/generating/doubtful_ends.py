@@ -1,6 +1,6 @@
 """Marks the states without steps where only CPython can tell a deadlock from the scope's end.
 
-In such a state, each step that leaves the scope still has a guard ahead (`behaviour/edge.py`).
+In such a state, each step that leaves the scope still has a guard ahead (`running/edge.py`).
 The marks are bits at the end of a worker's notes, one for each state of a slice.
 """
 

@@ -1,4 +1,6 @@
-"""The same proof for a cluster whose members change among a few ids. `proofs/code/README.md` explains it.
+"""The same proof for a cluster whose members change among a few ids.
+
+`proofs/code/README.md` explains it.
 
 - `scope.py`: what it covers and assumes.
 - `encoding.py`: byte strings that hold a configuration. `summaries.py`: what stands for `Members`

@@ -8,7 +8,6 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from search_modes import answer
 
 from ionian import check
 from ionian.cli.main import run
@@ -19,6 +18,7 @@ from ionian.model_check.explore.parts.boxes import BoxPart, explore_boxes
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from tests.search_modes import answer
 
 pytestmark = pytest.mark.slow
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from search_modes import answer, compiled_once
 
 from ionian.cli.main import run
 from ionian.model_check.explore.check import check
@@ -31,6 +30,7 @@ from tests.model_check.explore.covering.covering_specs import (
     mismatch,
 )
 from tests.model_check.explore.reduction.test_dead_messages import whole
+from tests.search_modes import answer, compiled_once
 
 COVER = Options(eager=True, cover=True, symmetry=True)
 SMALL = Scope(node=3, term=2, index=1, value=1)

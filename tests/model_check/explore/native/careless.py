@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from spec_files import load
-
 from ionian.spec.language import Protocol, Scope
+from tests.spec_files import load
 
 TEXT = '''
 from __future__ import annotations

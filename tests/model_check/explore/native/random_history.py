@@ -12,11 +12,11 @@ from pathlib import Path
 from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, NODE, TERM
-from spec_files import load
 
 from ionian.model_check.explore import interpreter
 from ionian.model_check.explore.contract import Options
 from ionian.spec.language import Protocol, SpecError
+from tests.spec_files import load
 
 HISTORY = {
     "count": ("Term", "Term(0)"),

@@ -16,7 +16,6 @@ from hypothesis import strategies as st
 sys.path.insert(0, str(Path(__file__).parent))
 from differential import random_state, random_value
 from random_protocols import Generator
-from spec_files import load
 
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.layout import MASK_LIMIT, Layout
@@ -25,6 +24,7 @@ from ionian.spec.language.types import SetType
 from ionian.spec.language.values import sort_key
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests.spec_files import load
 
 CHANCES = st.integers(0, 10**6).map(random.Random)
 MANY = settings(max_examples=60, suppress_health_check=list(HealthCheck))

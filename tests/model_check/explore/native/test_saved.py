@@ -19,8 +19,6 @@ from typing import Any
 
 import numpy as np
 import pytest
-from most_memory import MOST
-from search_modes import answer, compiled_once, in_parts, without_memory
 
 from ionian.cli import main
 from ionian.model_check.explore.check import check
@@ -34,6 +32,8 @@ from ionian.model_check.explore.native.storing.chunks import FINGERPRINT
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
+from tests.most_memory import MOST
+from tests.search_modes import answer, compiled_once, in_parts, without_memory
 
 ROOT = Path(__file__).parents[4]
 SCOPE = Scope(acceptor=3, ballot=2, value=2)

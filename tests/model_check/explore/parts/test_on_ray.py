@@ -16,7 +16,6 @@ from typing import Any
 
 import psutil
 import pytest
-from search_modes import answer
 
 from ionian.cli.main import run
 from ionian.model_check.explore.check import check
@@ -26,6 +25,7 @@ from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from tests.docs.pages import section
+from tests.search_modes import answer
 
 pytestmark = pytest.mark.long
 

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from search_modes import Here, answer, in_parts, without_memory
 
 from ionian.model_check.explore import interpreter, native
 from ionian.model_check.explore.contract import Options, Save, Violation
@@ -18,6 +17,7 @@ from ionian.model_check.explore.parts.search import PartsSearch, WorkerLost
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests.search_modes import Here, answer, in_parts, without_memory
 
 PAXOS = Scope(acceptor=3, ballot=2, value=2)
 SEARCHES = {

@@ -6,12 +6,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    Word,
-    generated,
-)
+from ionian.model_check.explore.kernel_types import Array, Hash, Word, generated
 from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,

@@ -11,10 +11,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Word
 from ionian.model_check.explore.native.boxes.kernel.heap import (
     add_bit,
     allocate,

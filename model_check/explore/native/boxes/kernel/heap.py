@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Word
 from ionian.model_check.explore.native.boxes.kernel.records import (
     MOST_ITEMS,
     Arena,

@@ -7,11 +7,7 @@ of the box. Only the absence of a flag is remembered, since a sample may be the 
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Hash, Word
 from ionian.model_check.explore.native.boxes.kernel.heap import add_bit, end_of, memo
 from ionian.model_check.explore.native.boxes.kernel.records import (
     DOUBT,

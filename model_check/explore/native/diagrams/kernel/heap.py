@@ -6,10 +6,7 @@ every loop ends soon.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Word,
-)
+from ionian.model_check.explore.kernel_types import Array, Word
 from ionian.model_check.explore.native.compiling.runtime import copy_words
 from ionian.model_check.explore.native.diagrams.kernel.records import (
     ADDRESS_BITS,

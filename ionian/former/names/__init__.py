@@ -1,0 +1,21 @@
+"""All names of earlier releases that have changed. Every layer may import this folder.
+
+- `modules.py`: the present name of each module, and of each name that has left its module.
+- `finder.py`: lets Python import the former names, unless the user has a module of that name.
+- `lemmas.py`: renamed lemmas and variables, as commands and files give them.
+"""
+
+import sys
+from importlib import import_module
+
+from ionian.folders import FOLDERS
+
+
+def yield_name(name: str) -> None:
+    """Replace a folder that Python imports under its bare name, because a clone is on its path.
+
+    `ionian` is imported by now, so the second attempt gives the user's module or the alias.
+    """
+    if name in FOLDERS:
+        del sys.modules[name]
+        import_module(name)

@@ -1,0 +1,13 @@
+"""The programs that write pages and records into a clone.
+
+`python -m ionian.generate` rewrites all pages. Tests fail while one is out of date.
+
+- `commands.py`: the options in docs/cli.md.
+- `lemma_pages.py`, `rule_pages.py`: the properties, lemmas and rules in `proofs/`.
+- `proof_scopes.py`: what the proofs of the code cover, in docs/evidence.md.
+
+These run a solver, so each is started alone:
+
+- `ledger.py`, `progress_ledger.py`: which lemmas each obligation uses.
+- `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
+"""

@@ -1,0 +1,6 @@
+"""Finds the spec that a command names, and refuses what no engine can take.
+
+- `specs.py`, `spec_modules.py`: find the protocol, and import its file.
+- `scope_limits.py`, `nesting.py`: refuse a scope that is too large, and too deep a nesting.
+- `known_kinds.py`: translations refuse kinds of IR nodes that they do not know.
+"""

@@ -1,0 +1,6 @@
+"""The words that all results share.
+
+- `caveats.py`: what a verdict does not cover.
+- `wording.py`: numbers, lists and durations.
+- `shown.py`: how `print` and a notebook find the report of a result.
+"""

@@ -1,0 +1,1 @@
+"""Why Multi-Paxos is safe (`proof.py`), and chooses a value for each slot (`progress.py`)."""

@@ -1,0 +1,1 @@
+"""The proof of `spec/abstract/voting.py`, which Paxos refines."""

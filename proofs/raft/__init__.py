@@ -1,0 +1,11 @@
+"""Why Raft is safe and makes progress. `README.md` has the argument.
+
+- `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
+  may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.
+- `log_matching.py`: the lemmas of election safety and log matching.
+- `proof.py`: the lemmas of leader completeness and state machine safety, in the class `RaftProof`.
+- `properties/`: the argument for each property, and runs that break it.
+- `deployed/`, `any_raft/`: the proofs of the specs that code and traces are compared with.
+- `durable/`: the proof of Raft with disks, on which the proof of the code rests.
+- `progress/`: once faults end, a live majority commits every command.
+"""

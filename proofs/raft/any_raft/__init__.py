@@ -1,0 +1,1 @@
+"""The proof of `spec/raft_family/any_raft.py`. It uses the lemmas of `../deployed/`."""

@@ -1,0 +1,19 @@
+"""The specs around `../raft.py`.
+
+Three Rafts form a ladder. Each has all steps of the one above it, and `ionian prove` proves each.
+
+| spec | its question |
+|---|---|
+| `../raft.py` | What does Figure 2 say? |
+| `deployed_raft.py` | What does `impl/raft` add? `members.py` and `reads.py` are parts of it. |
+| `any_raft.py` | What else may a correct Raft do? |
+
+Also in this folder:
+
+- `durable_raft.py`: `deployed_raft` with writes in flight; proved.
+- `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
+- `pre_vote.py`: the switch of `raft` for PreVote and the entry that opens a term.
+- `elections.py`: does Raft ever elect a leader that commits?
+- `candidates.py`: who must stand for election while the members change; checked, not proved.
+- `comparison.py`: how replicas compare what their commands did; checked, not proved.
+"""

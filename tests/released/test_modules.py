@@ -1,0 +1,80 @@
+"""The modules of earlier releases can still be imported, and are the present ones."""
+
+import subprocess
+import sys
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from ionian.folders import PACKAGE
+from ionian.former.names.modules import MOVED, RENAMED, present_module
+from ionian.model_check.explore import native
+from ionian.model_check.shared.loading.specs import find_protocol
+from tests.released.test_surface import RECORDS
+
+ROOT = Path(__file__).parents[2]
+PUBLIC = {name.partition(":")[0] for record in RECORDS.values() for name in record["names"]}
+
+
+def python(*words):
+    done = subprocess.run(
+        [sys.executable, *words], cwd=ROOT, capture_output=True, text=True, check=False
+    )
+    assert (done.returncode, done.stderr) == (0, "")
+    return done.stdout
+
+
+@pytest.mark.slow
+def test_a_former_name_is_the_present_module():
+    assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 34
+    for former, home in MOVED.items():
+        package, _, name = former.replace("cli.", "ionian.cli.").rpartition(".")
+        present = import_module(f"ionian.{home}")
+        assert getattr(__import__(package, fromlist=[name]), name) is present
+        assert import_module(f"{package}.{name}") is present
+
+
+def test_a_star_gives_the_former_names_too():
+    for module, names in {**RENAMED, "proofs.paxos": ["PaxosProof"]}.items():
+        found = {}
+        exec(f"from {module} import *", found)
+        assert set(names) <= set(found)
+
+
+@pytest.mark.parametrize(
+    "module",
+    [
+        pytest.param(m, marks=() if m == "spec.quorums" else pytest.mark.long)
+        for m in sorted(PUBLIC)
+    ],
+)
+def test_a_public_module_can_be_the_first_import(module):
+    shown = python("-c", f"import {module} as first; print(first.__name__)")
+    assert shown.strip() == present_module(module)
+
+
+def test_a_former_name_can_be_run():
+    assert "Usage" in python("-m", "proofs.ledger", "--help")
+
+
+def test_a_former_path_names_the_moved_file():
+    assert find_protocol(f"{ROOT}/proofs/paxos.py:PaxosProof").__name__ == "PaxosProof"
+
+
+def test_the_package_says_that_it_is_typed():
+    assert (PACKAGE / "py.typed").is_file()
+
+
+def test_names_that_left_their_module():
+    from model_check.explore.native import cache, explorer
+    from model_check.explore.native.engine import Table, source
+    from model_check.explore.native.storing import table
+
+    assert (source, explorer.explore, Table) == (native.source, native.explore, table.Table)
+    assert cache.read("nothing has this description") == b""
+
+
+def test_other_names_stay_unknown():
+    with pytest.raises(ModuleNotFoundError):
+        import_module("model_check.explore.native.table")
