@@ -252,7 +252,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     put(
         out,
-        f"covered: {campaign.subject.place} against {campaign.spec_file}, "
+        f"covered: {campaign.subject.place} against {Path(campaign.spec_file).name}, "
         f"{counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
         0,
     )

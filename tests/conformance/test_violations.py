@@ -234,8 +234,7 @@ def test_an_implementation_that_conforms(capsys, tmp_path):
     result = json.loads((tmp_path / "r.json").read_text())
     assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
     assert lines[1].startswith(
-        "covered: impl/raft against spec/raft_family/deployed_raft.py, "
-        f"{result['events']:,} events, "
+        f"covered: impl/raft against deployed_raft.py, {result['events']:,} events, "
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
     assert lines[3].startswith("  rarest situations: ")

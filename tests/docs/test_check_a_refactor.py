@@ -84,7 +84,7 @@ def test_the_correct_refactor_passes(ionian):
     assert status == 0
     proof = "proof of this spec (not run now): ionian prove deployed-raft"
     for start in (
-        "covered: impl/raft against spec/raft_family/deployed_raft.py, ",
+        "covered: impl/raft against deployed_raft.py, ",
         "  runs:",
         "  rarest situations:",
         proof,

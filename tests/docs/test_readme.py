@@ -81,7 +81,7 @@ COMMANDS = {
     "ionian refine impl raft": Command(
         long=True,
         quick=" --seeds 2",
-        distinct="covered: impl/raft against spec/raft_family/deployed_raft.py, ",
+        distinct="covered: impl/raft against deployed_raft.py, ",
     ),
 }
 

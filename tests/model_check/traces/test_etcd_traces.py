@@ -168,7 +168,7 @@ def test_the_command_says_what_departs_and_writes_it_down(
     assert f"VALID  {GOOD[0]}: " in shown
     assert (
         "guard: is_majority(members, config.incoming), spec/raft_family/etcd_raft/nodes.py:"
-        in shown
+        in " ".join(shown.split())
     )
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["line"]) == ("valid", None)

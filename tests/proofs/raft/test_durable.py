@@ -103,7 +103,8 @@ def test_the_proof_needs_a_rule(rule):
 def test_the_proof_fails_without_a_rule():
     rule = "a snapshot is of entries handed out"
     action, lemma = NEEDED_BY[rule]
-    found = prove(LOAD, selection=Selection((lemma,), (action,)), without=(rule,), jobs=1)
+    selection, patient = Selection((lemma,), (action,)), Limits(timeout=120)
+    found = prove(LOAD, selection=selection, without=(rule,), limits=patient, jobs=1)
     assert found.verdict == "not_proved"
 
 
