@@ -87,8 +87,9 @@ class SpecCommand(click.Command):
             ]
             # Compare without the dashes: they make short names look alike.
             given = error.option_name.lstrip("-")
-            # `--nodes` and `--votes` are sizes of other specs, and no slips for `--boxes`.
-            alike = [name.lstrip("-") for name in own if name != "--boxes" or given.startswith("b")]
+            # `--nodes` and `--votes` are sizes of other specs, and no slips for these two.
+            unlike = [name for name in ("--boxes", "--dominoes") if name[2] != given[:1]]
+            alike = [name.lstrip("-") for name in own if name not in unlike]
             nearest = did_you_mean(given, alike).replace("`", "`--", 1)
             instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"
             raise click.UsageError(f"unknown option {error.option_name}{instead}", ctx) from None

@@ -12,15 +12,15 @@ from ionian.cli.sources import elsewhere
 ROOT = Path(__file__).parents[2]
 
 
-@pytest.mark.parametrize("package", ["spec/language", "impl/raft"])
+@pytest.mark.parametrize("package", ["spec/language/parser.py", "impl/simulation/nemesis.py"])
 @pytest.mark.parametrize("below", [".", "docs"])
 @pytest.mark.parametrize("command", [["list"], ["refine", "impl", "raft"], ["check", "my_raft.py"]])
 def test_another_checkout_is_not_passed_over(
     tmp_path, monkeypatch, capsys, package: str, below: str, command: list[str]
 ) -> None:
     """Whoever changes a file here would be told that all is well, for the file was never read."""
-    (tmp_path / package).mkdir(parents=True)
-    (tmp_path / package / "__init__.py").touch()
+    (tmp_path / package).parent.mkdir(parents=True)
+    (tmp_path / package).touch()
     (tmp_path / below).mkdir(exist_ok=True)
     monkeypatch.chdir(tmp_path / below)
     assert run(command) == 2
@@ -73,7 +73,11 @@ def test_it_goes_without_saying_in_the_checkout(monkeypatch, capsys) -> None:
     assert capsys.readouterr().err == ""
 
 
-def test_a_project_may_have_a_folder_named_spec(tmp_path, monkeypatch) -> None:
+def test_a_project_may_have_a_folder_named_spec_and_a_raft_of_its_own(
+    tmp_path, monkeypatch
+) -> None:
     (tmp_path / "spec").mkdir()
+    (tmp_path / "impl" / "raft").mkdir(parents=True)
+    (tmp_path / "impl" / "raft" / "__init__.py").touch()
     monkeypatch.chdir(tmp_path)
     assert run(["list", "raft"]) == 0

@@ -75,7 +75,7 @@ def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
         needs_of(name).stated
     )
-    assert f"]({name}.md)" in TEXT
+    assert f"]({page_of(name).relative_to(FOLDER)})" in TEXT
 
 
 def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
@@ -85,7 +85,7 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
     links = {
         a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")
     }
-    assert links == {f"raft.md#{name}" for name in needs_of("raft").stated}
+    assert links == {f"lemmas.md#{name}" for name in needs_of("raft").stated}
     assert "](raft.svg)" in TEXT
 
 
@@ -98,7 +98,7 @@ def test_the_sections_of_the_properties_are_up_to_date() -> None:
 def test_the_argument_names_every_rule() -> None:
     for name in ("raft", "paxos"):
         for _, rule in PROOFS[name].ir.rules:
-            assert f'["{rule}"]({name}-rules.md#{anchor(rule)})' in TEXT
+            assert f'["{rule}"](rules.md#{anchor(rule)})' in GUIDES[name]
 
 
 def test_a_link_leads_to_what_its_text_names() -> None:

@@ -208,8 +208,8 @@ def test_cpython_refuses_a_step_that_does_not_show_the_need():
 
 
 def test_a_lemma_without_a_step_is_only_used(capsys, tmp_path):
-    for kind in ("py", "ledger.json"):
-        shutil.copy(f"proofs/paxos.{kind}", tmp_path / f"copy.{kind}")
+    shutil.copy("proofs/paxos/proof.py", tmp_path / "copy.py")
+    shutil.copy("proofs/_records/paxos.ledger.json", tmp_path / "copy.ledger.json")
     (tmp_path / "copy.steps.json").write_text('{"protocol": "PaxosProof", "steps": []}')
     text = says(capsys, f"{tmp_path}/copy.py:PaxosProof", "--why", "promises_report_the_highest")
     assert "uses (no step shows that this is needed): votes_bind" in text
@@ -260,7 +260,7 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
 
 def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_path):
     for kind in ("ledger.json", "steps.json"):
-        shutil.copy(f"proofs/voting.{kind}", tmp_path / f"copy.{kind}")
+        shutil.copy(f"proofs/_records/paxos-voting.{kind}", tmp_path / f"copy.{kind}")
     further = """
     @lemma("wrong")
     def nobody_votes(self) -> bool:
