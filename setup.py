@@ -47,11 +47,14 @@ def link_for_type_checkers() -> Path:
     """
     types = Path(".types").absolute()
     links = {Path("ionian", folder): Path("..", folder) for folder in FOLDERS}
-    links[types / "ionian-stubs"] = Path("..", "ionian")
+    # Other projects find the package as its own stubs, under a name that Python cannot import.
+    for name in {*os.listdir("ionian"), *FOLDERS} - {"__init__.py", "__pycache__"}:
+        links[types / "ionian-stubs" / name] = Path("../../ionian", name)
+    links[types / "ionian-stubs" / "__init__.pyi"] = Path("../../ionian/__init__.py")
     for link, target in links.items():
         with suppress(OSError):
-            link.parent.mkdir(exist_ok=True)
-            link.symlink_to(target, target_is_directory=True)
+            link.parent.mkdir(parents=True, exist_ok=True)
+            link.symlink_to(target, target_is_directory=not link.suffix)
     return types
 
 

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.counterexamples.delta_debugging import shrink
 from ionian.conformance.counterexamples.repeat import WRITES, Repetition, Step, renamed
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.search import brief_searches
 from ionian.conformance.scenarios.chaos import Chaos
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried

@@ -20,7 +20,7 @@ when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi
 **The safety monitor** (`safety.py`) is the second witness for Raft. It reads the nodes alone.
 `sampling.py` evaluates the invariant of a code's proof in some real states.
 
-**Progress** (`progress.py`). At the end of most runs, the faults stop, except a few. A cluster that
+**Progress** (`ending.py`). At the end of most runs, the faults stop, except a few. A cluster that
 then does not serve its clients is stuck. This test stands in for liveness properties.
 The judge is that of `impl/progress_judge`. `world.py` has the faults, `subject.py` lets time pass
 in them, and `driven.py` lists what that needs of a cluster.

@@ -9,7 +9,7 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.progress import World
+from ionian.conformance.judges.ending import World
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead

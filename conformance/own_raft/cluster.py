@@ -7,7 +7,7 @@ from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.judges.describe import node_names
-from ionian.conformance.judges.progress import Stuck, World, draw_world
+from ionian.conformance.judges.ending import Stuck, World, draw_world
 from ionian.conformance.own_raft.applied import refuse_rewritten
 from ionian.conformance.own_raft.checker import Checker
 from ionian.conformance.own_raft.host import ConnectionChanged, Host

@@ -9,7 +9,7 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.progress import World
+from ionian.conformance.judges.ending import World
 from ionian.conformance.paxos.cluster import PaxosCluster
 from ionian.conformance.scenarios.runs import Runs
 from ionian.conformance.scenarios.situations import answer, reboot, rest

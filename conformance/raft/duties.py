@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
-from ionian.conformance.judges.progress import Stuck, World, leadership
+from ionian.conformance.judges.ending import Stuck, World, leadership
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.duties import DUTIES as OF_LOGS
 from ionian.conformance.scenarios.duties import (

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from random import Random
 
-from ionian.conformance.judges.progress import World, leader_of
+from ionian.conformance.judges.ending import World, leader_of
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.mapping import members_of
 from ionian.conformance.scenarios.situations import rest, settle

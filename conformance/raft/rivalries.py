@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from random import Random
 
-from ionian.conformance.judges.progress import bare_majority
+from ionian.conformance.judges.ending import bare_majority
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.schedules import Action, Player
 from ionian.conformance.scenarios.situations import reboot, rest

@@ -8,7 +8,7 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.progress import World
+from ionian.conformance.judges.ending import World
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.duties import DUTIES
 from ionian.conformance.raft.interruptions import interrupt_changes

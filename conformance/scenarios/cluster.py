@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from random import Random
 from typing import Any, ClassVar
 
-from ionian.conformance.judges.progress import PATIENCE, Stuck, World, demand_progress, draw_world
+from ionian.conformance.judges.ending import PATIENCE, Stuck, World, demand_progress, draw_world
 from ionian.conformance.judges.subject import RunSubject
 from ionian.conformance.scenarios.lax import Advance, LaxCaller, relaxed
 from ionian.conformance.scenarios.limits import set_limit

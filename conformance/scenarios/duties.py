@@ -16,7 +16,7 @@ from itertools import product
 from typing import Any
 from unittest.mock import patch
 
-from ionian.conformance.judges.progress import Stuck, World, leadership
+from ionian.conformance.judges.ending import Stuck, World, leadership
 from ionian.conformance.judges.violation import BrokenDuty
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.runs import with_settings

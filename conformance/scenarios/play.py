@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from ionian.conformance.judges.describe import comment_on_event, describe_event, describe_message
-from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.impl.host import events
 from ionian.model_check.shared.running.trace import Trace
@@ -119,7 +119,7 @@ class Play:
         ]
         imports = [f"from {package} import {self.make.__name__}"]
         if any(isinstance(argument, World) for move in self.moves for argument in move):
-            imports.insert(0, "from ionian.conformance.judges.progress import World")
+            imports.insert(0, "from ionian.conformance.judges.ending import World")
         if "quorums" in self.settings:
             imports.append("from ionian.impl.paxos import explicit, weighted")
         if scenario is not None:

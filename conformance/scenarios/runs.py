@@ -13,7 +13,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from ionian.conformance.judges.checker import RefinementChecker
-from ionian.conformance.judges.progress import bare_majority, draw_strain
+from ionian.conformance.judges.ending import bare_majority, draw_strain
 from ionian.conformance.judges.violation import BrokenDuty
 from ionian.conformance.scenarios.chaos import Chaos, Recorder, Situation
 from ionian.conformance.scenarios.cluster import ScriptedCluster

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
-from ionian.conformance.judges.progress import leader_of
+from ionian.conformance.judges.ending import leader_of
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.echoes import echo
 from ionian.conformance.scenarios.situations import MOST_TICKS, propose_many, reboot, rest

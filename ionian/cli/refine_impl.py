@@ -28,7 +28,7 @@ from ionian.conformance.campaign import (
     Campaign,
     find_implementation,
 )
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.sampling import HELD
 from ionian.conformance.judges.violation import BrokenDuty, RefinementViolation
 from ionian.conformance.own_raft.harness.skeleton import write_skeleton

@@ -34,7 +34,7 @@ def check_sources() -> None:
                     f"not the {package}/ of {folder};"
                     " install the latter with "
                     f"`pip install -e {'.' if folder == here else folder}`, "
-                    "or run `python -m ionian` there"
+                    "or run `python -m ionian` there; both need a whole clone"
                 )
 
 
@@ -53,7 +53,7 @@ def elsewhere(command: Sequence[str]) -> str:
         ["impl"]
         if command[0] in ("run", "latency")
         else ["spec", "impl"]
-        if command[:2] == ["refine", "impl"]
+        if command[:2] in (["refine", "impl"], ["prove", "impl"])
         else ["spec"]
     )
     return (

@@ -12,7 +12,7 @@ from rich.console import Console
 
 from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
 from ionian.conformance.judges.describe import capitalized, name_nodes
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import output_of
 from ionian.conformance.own_raft.values import is_users

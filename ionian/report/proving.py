@@ -12,6 +12,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from ionian.cli.sources import check_sources
 from ionian.model_check.shared.verdicts.verdict import Judged
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.report.printing import console
@@ -196,6 +197,7 @@ def prove_impl(
     Raises:
         IonianError: An argument is wrong.
     """
+    check_sources()
     from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
     from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
     from ionian.report.code_proof import CodeProofResult  # noqa: PLC0415  # likewise

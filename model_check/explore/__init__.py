@@ -10,7 +10,7 @@ and report the first violation in this order, after its level is finished. So ev
 (counts, depth, coverage, witnesses, the counterexample) is the same in both, for any number of
 workers. Tests compare them on the shipped protocols and on random ones. A search with covering has
 its own order, and only the native explorer has it (`native/covering`). The same goes for those over
-boxes (`native/boxes`) and over decision diagrams (`native/diagrams`).
+boxes (`native/boxes`) and over decision diagrams (`native/diagrams_for_paxos`).
 
 **Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. HOLDS rests on
 the explorer: on the generated code, and on no two states sharing a 64-bit fingerprint. The

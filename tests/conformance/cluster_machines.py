@@ -22,7 +22,7 @@ from hypothesis.stateful import (
 from ionian.conformance import multi_paxos, paxos, raft
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.progress import World, leader_of
+from ionian.conformance.judges.ending import World, leader_of
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.limits import limits_of, limits_restored
 from ionian.conformance.scenarios.outcome import Failure

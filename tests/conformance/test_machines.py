@@ -14,7 +14,7 @@ from random import Random
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.violation import RefinementViolation
 
 sys.path.insert(0, str(Path(__file__).parent))

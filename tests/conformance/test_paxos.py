@@ -33,7 +33,7 @@ from ionian.conformance import multi_paxos, paxos
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.judges.checker import Unreadable
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
 from ionian.conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader

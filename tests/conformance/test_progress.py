@@ -12,7 +12,7 @@ import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.progress import Clients, Stuck, World, draw_world
+from ionian.conformance.judges.ending import Clients, Stuck, World, draw_world
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.raft import RaftCluster

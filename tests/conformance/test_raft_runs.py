@@ -13,8 +13,8 @@ sys.path.insert(0, str(Path(__file__).parent))
 from full_comparison import all_differences
 
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges import progress
-from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges import ending
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.raft import steps
 from ionian.conformance.raft.checker import Checker
 from ionian.conformance.raft.cluster import RaftCluster
@@ -268,10 +268,10 @@ def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
 
 
 def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
-    as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", progress.__file__, "eval")
-    monkeypatch.setattr(progress, "leader_of", eval(as_if_there))
+    as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", ending.__file__, "eval")
+    monkeypatch.setattr(ending, "leader_of", eval(as_if_there))
     with pytest.raises(
         IonianError,
-        match=r"Raft has no attribute `chief`, which conformance/judges/progress.py:1 reads",
+        match=r"Raft has no attribute `chief`, which conformance/judges/ending.py:1 reads",
     ):
         RUNS.chaos(0, 3, count=10)

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from ionian.conformance.campaign import MIX, SEEDS, Campaign
-from ionian.conformance.judges.progress import Stuck
+from ionian.conformance.judges.ending import Stuck
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster, offers
 from ionian.conformance.raft.rules import answers, flow, leases, options, timers

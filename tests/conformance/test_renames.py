@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
-from ionian.conformance.judges.progress import draw_world
+from ionian.conformance.judges.ending import draw_world
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.impl import multi_paxos, paxos
 from ionian.impl.raft.progress import Progress

@@ -11,7 +11,7 @@ from rich.console import Console
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.repeat import Repetition, Step, renamed
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.progress import World
+from ionian.conformance.judges.ending import World
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.scenarios import RUNS

@@ -6,7 +6,7 @@ import pytest
 
 from examples.small_raft import Node
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
-from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.raft import RaftCluster

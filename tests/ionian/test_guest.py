@@ -93,6 +93,26 @@ def test_a_command_finds_the_users_module_and_then_ours(tmp_path, monkeypatch, f
         assert run(f"check {file} --engine interpreter --max-time 60 {scope}".split()) == status
 
 
+@pytest.mark.parametrize(
+    ("program", "folder"),
+    [
+        ("from spec.paxos import Paxos", "project"),
+        ("from spec import paxos", "."),
+        ("import ionian; import spec.paxos", "."),
+    ],
+)
+def test_a_module_of_the_user_off_the_path_is_not_replaced(tmp_path, program, folder):
+    write(tmp_path / "project", {"spec/paxos.py": WRONG, "tests/program.py": program})
+    with pytest.raises(AssertionError, match="`spec.paxos` may mean .*project/spec/paxos.py"):
+        output(tmp_path / folder, tmp_path / "project/tests/program.py")
+
+
+def test_nor_is_one_that_joins_the_path_later(tmp_path):
+    write(tmp_path, {"project/spec/paxos.py": WRONG})
+    with pytest.raises(AssertionError, match="`spec.paxos` may mean"):
+        output(tmp_path, "-c", "import spec, sys; sys.path.append('project'); import spec.paxos")
+
+
 def test_a_file_that_hides_its_own_base_is_told_the_new_name(tmp_path, capsys):
     write(tmp_path, {"spec.py": "from spec.raft import Raft\n"})
     assert run(["check", str(tmp_path / "spec.py")]) == 2
@@ -116,7 +136,8 @@ def test_each_install_from_outside_the_checkout(tmp_path, way):
     output(tmp_path, "-m", "pip", "--python", python, "install", "--no-compile", *source)
 
     write(project, {"impl/raft/raft.go": ""})
-    write(project, {"typed.py": "from ionian.impl.raft import Raft\nreveal_type(Raft.tick)\n"})
+    imports = "from ionian import Replica, Protocol\nfrom ionian.impl.raft import Raft\n"
+    write(project, {"typed.py": imports + "reveal_type(Raft.tick)\n"})
     assert output(project, "-c", FORMER, python=python) == "True\n"
     assert "PROVED" in output(project, "-m", "ionian", "prove", "voting", python=python)
     why = output(project, "-m", "ionian", "prove", "raft", "--why", "log_matching", python=python)

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from ionian import IonianError, prove_impl
 from ionian.cli.main import run
 from ionian.cli.sources import elsewhere
 
@@ -23,6 +24,8 @@ def test_another_checkout_is_not_passed_over(
     (tmp_path / package).touch()
     (tmp_path / below).mkdir(exist_ok=True)
     monkeypatch.chdir(tmp_path / below)
+    with pytest.raises(IonianError, match="checks the files in"):
+        prove_impl("paxos", nodes=1)
     assert run(command) == 2
     out, err = capsys.readouterr()
     assert out == ""

@@ -2,6 +2,7 @@
 
 - `modules.py`: the present name of each module, and of each name that has left its module.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.
+- `hidden.py`: refuses an alias if the user has such a module, but Python does not find it.
 - `lemmas.py`: renamed lemmas and variables, as commands and files give them.
 """
 

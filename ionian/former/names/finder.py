@@ -12,6 +12,7 @@ from pathlib import Path
 from types import ModuleType
 
 from ionian.folders import FOLDERS, Folders, is_ionians, source_of
+from ionian.former.names.hidden import refuse_if_hiding
 from ionian.former.names.modules import RENAMED, SPLIT, present_module
 
 _AT_STARTUP = "IonianAtStartup"
@@ -51,6 +52,8 @@ class FormerNames:
             return None
         if (file := source_of(present)) is None:
             return None
+        if not name.startswith("ionian."):
+            refuse_if_hiding(name)
         loader = _WithFormerNames if present == name else _Alias
         return spec_from_file_location(name, file, loader=loader(name, str(file)))
 

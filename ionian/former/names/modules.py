@@ -77,10 +77,12 @@ MOVED = {
     # The random runs
     "conformance.explaining": "conformance.counterexamples",
     "conformance.judging": "conformance.judges",
+    "conformance.judging.progress": "conformance.judges.ending",
+    "conformance.progress": "conformance.judges.ending",
     "conformance.making": "conformance.scenarios",
     "conformance.shrink": "conformance.counterexamples.delta_debugging",
     **_into("conformance", ".counterexamples", "reason repeat shorten"),
-    **_into("conformance", ".judges", "checker describe progress reads search views violation"),
+    **_into("conformance", ".judges", "checker describe reads search views violation"),
     **_into("conformance", ".scenarios", "chaos cluster duties limits quorums runs schedules"),
     **_into("conformance", ".scenarios", "situations"),
 }

@@ -66,7 +66,7 @@ need, and ends as INCONCLUSIVE if that is too much.
 Each of these parts imports only from those after it:
 
 - `choice.py`: chooses the explorer.
-- `boxes/`, `covering/`, `diagrams/`: three searches that have their own loops.
+- `boxes/`, `covering/`, `diagrams_for_paxos/`: three searches that have their own loops.
 - `searching/`: breadth-first searches and random walks.
 - `generating/` writes the program, and `storing/` keeps the states.
 - `compiling/`: the compiler, and the loops that it compiles.

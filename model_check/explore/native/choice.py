@@ -9,9 +9,9 @@ from ionian.model_check.explore.native.boxes.program import BoxProgram
 from ionian.model_check.explore.native.boxes.search import BoxSearch
 from ionian.model_check.explore.native.covering.program import CoveringProgram
 from ionian.model_check.explore.native.covering.search import CoveringSearch
-from ionian.model_check.explore.native.diagrams.handover import explore_with_diagrams
-from ionian.model_check.explore.native.diagrams.program import DiagramProgram
-from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.handover import explore_with_diagrams
+from ionian.model_check.explore.native.diagrams_for_paxos.program import DiagramProgram
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
 from ionian.model_check.explore.native.generating.codegen import Program
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.searching.engine import generating

@@ -2,7 +2,7 @@
 
 The proof is a chain of four theorems. `recovery` leads from any state to a leader, or to a
 candidate that cannot lose. `election` makes that candidate the leader. `first_entry` and `commit`
-stand in `raft_commit.py`. `raft_assumptions.py` says what is assumed.
+stand in `commit.py`. `assumptions.py` says what is assumed.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
-from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.runs import runs_of

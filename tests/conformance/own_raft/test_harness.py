@@ -8,7 +8,7 @@ import pytest
 
 from ionian import AsyncNode, IonianError, assert_conforms
 from ionian.cli.main import run
-from ionian.conformance.judges.progress import Stuck, World
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.applied import APPLIED

@@ -1,5 +1,7 @@
 """The search over decision diagrams: it checks and counts every state, but lists none.
 
+It suits Paxos and specs like it, but it knows no protocol.
+
 `split.py` gives each bit of a state to one node, or to the *shared value*. A node's bits are its
 *local state*: its entries of maps, and the messages that name it. For each shared value, a
 *diagram* with one level for each node holds the reached states. The split decides only the speed.

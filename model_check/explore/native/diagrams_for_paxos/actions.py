@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ionian.model_check.explore.native.diagrams.formulas import DOUBT, Formulas
-from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.diagrams_for_paxos.formulas import DOUBT, Formulas
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Split
 from ionian.model_check.explore.native.generating.actions import NEXT
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.ranges import check_ranges

@@ -15,7 +15,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import replace
 from functools import reduce
 
-from ionian.model_check.explore.native.diagrams.split import Split, Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Split, Unsuited
 from ionian.model_check.explore.native.generating.actions import NEXT, ActionTranslator
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
 from ionian.model_check.explore.native.generating.expressions import Translator

@@ -10,10 +10,10 @@ import math
 
 from ionian.model_check.explore.contract import Options, Outcome, Stopped
 from ionian.model_check.explore.estimate import estimate
-from ionian.model_check.explore.native.diagrams.search import DiagramSearch
-from ionian.model_check.explore.native.diagrams.split import Unsuited
-from ionian.model_check.explore.native.diagrams.sweep import WORK_PER_STATE
-from ionian.model_check.explore.native.diagrams.task import SLOWER
+from ionian.model_check.explore.native.diagrams_for_paxos.search import DiagramSearch
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.sweep import WORK_PER_STATE
+from ionian.model_check.explore.native.diagrams_for_paxos.task import SLOWER
 from ionian.model_check.explore.native.searching.explorer import Explorer
 from ionian.spec.language import Protocol
 

@@ -8,8 +8,13 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from ionian.model_check.explore.native.diagrams.kernel.records import EMPTY, FULL, Fork, Parcel
-from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
+    EMPTY,
+    FULL,
+    Fork,
+    Parcel,
+)
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Split
 from ionian.model_check.explore.native.storing.table import Words
 
 

@@ -15,7 +15,7 @@ import numpy as np
 
 from ionian.model_check.explore.audit.reference import AuditError, Reference
 from ionian.model_check.explore.audit.sample import SEED
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     FULL,
     MOST_LOCALS,
     Area,
@@ -23,10 +23,10 @@ from ionian.model_check.explore.native.diagrams.kernel.records import (
     Local,
     Question,
 )
-from ionian.model_check.explore.native.diagrams.parcel import States
-from ionian.model_check.explore.native.diagrams.program import Kind
-from ionian.model_check.explore.native.diagrams.sweep import Sweep
-from ionian.model_check.explore.native.diagrams.task import Heap
+from ionian.model_check.explore.native.diagrams_for_paxos.parcel import States
+from ionian.model_check.explore.native.diagrams_for_paxos.program import Kind
+from ionian.model_check.explore.native.diagrams_for_paxos.sweep import Sweep
+from ionian.model_check.explore.native.diagrams_for_paxos.task import Heap
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.spec.language import State
 

@@ -9,10 +9,10 @@ import numpy as np
 
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
-from ionian.model_check.explore.native.diagrams.actions import Effects
-from ionian.model_check.explore.native.diagrams.formulas import Formulas
-from ionian.model_check.explore.native.diagrams.kernel import cases, records
-from ionian.model_check.explore.native.diagrams.split import Split
+from ionian.model_check.explore.native.diagrams_for_paxos.actions import Effects
+from ionian.model_check.explore.native.diagrams_for_paxos.formulas import Formulas
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel import cases, records
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Split
 from ionian.model_check.explore.native.generating.actions import define
 from ionian.model_check.explore.native.generating.codegen import write_type_invariant
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer

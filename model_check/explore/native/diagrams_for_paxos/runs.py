@@ -8,10 +8,10 @@ from functools import partial
 from ionian.model_check.explore.audit.reference import AuditError
 from ionian.model_check.explore.contract import Violation
 from ionian.model_check.explore.interpreter import Checks
-from ionian.model_check.explore.native.diagrams.kernel.records import Area, Command
-from ionian.model_check.explore.native.diagrams.parcel import States
-from ionian.model_check.explore.native.diagrams.sweep import Source, Sweep
-from ionian.model_check.explore.native.diagrams.task import Heap, Orders
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import Area, Command
+from ionian.model_check.explore.native.diagrams_for_paxos.parcel import States
+from ionian.model_check.explore.native.diagrams_for_paxos.sweep import Source, Sweep
+from ionian.model_check.explore.native.diagrams_for_paxos.task import Heap, Orders
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.spec.language import State
 

@@ -18,13 +18,13 @@ from ionian.model_check.explore.contract import (
     end_after,
     ending_in_order,
 )
-from ionian.model_check.explore.native.diagrams.parcel import States
-from ionian.model_check.explore.native.diagrams.probe import DiagramProbe
-from ionian.model_check.explore.native.diagrams.program import Kind, Topic
-from ionian.model_check.explore.native.diagrams.runs import shortest_violation
-from ionian.model_check.explore.native.diagrams.split import Unsuited
-from ionian.model_check.explore.native.diagrams.sweep import Crew, Sweep
-from ionian.model_check.explore.native.diagrams.task import ENDLESS, DiagramEngine
+from ionian.model_check.explore.native.diagrams_for_paxos.parcel import States
+from ionian.model_check.explore.native.diagrams_for_paxos.probe import DiagramProbe
+from ionian.model_check.explore.native.diagrams_for_paxos.program import Kind, Topic
+from ionian.model_check.explore.native.diagrams_for_paxos.runs import shortest_violation
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.sweep import Crew, Sweep
+from ionian.model_check.explore.native.diagrams_for_paxos.task import ENDLESS, DiagramEngine
 from ionian.model_check.explore.native.searching.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
 from ionian.spec.language import Protocol

@@ -5,7 +5,10 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
-from ionian.model_check.explore.native.diagrams.kernel.records import MOST_LEVELS, MOST_WORDS
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
+    MOST_LEVELS,
+    MOST_WORDS,
+)
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.spec.language import IonianError, Protocol, Sort, ir
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type

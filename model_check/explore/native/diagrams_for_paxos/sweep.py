@@ -9,10 +9,10 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass
 from typing import TypeVar
 
-from ionian.model_check.explore.native.diagrams.parcel import States
-from ionian.model_check.explore.native.diagrams.program import Kind
-from ionian.model_check.explore.native.diagrams.split import Unsuited
-from ionian.model_check.explore.native.diagrams.task import (
+from ionian.model_check.explore.native.diagrams_for_paxos.parcel import States
+from ionian.model_check.explore.native.diagrams_for_paxos.program import Kind
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.task import (
     ENDLESS,
     SLOWER,
     DiagramEngine,

@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
-from ionian.model_check.explore.native.diagrams.kernel import commands
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel import commands
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     ADDRESS_BITS,
     EMPTY,
     FULL,
@@ -25,14 +25,14 @@ from ionian.model_check.explore.native.diagrams.kernel.records import (
     Question,
     Trouble,
 )
-from ionian.model_check.explore.native.diagrams.parcel import States
-from ionian.model_check.explore.native.diagrams.program import (
+from ionian.model_check.explore.native.diagrams_for_paxos.parcel import States
+from ionian.model_check.explore.native.diagrams_for_paxos.program import (
     NODE_STEPS,
     THE_REST,
     DiagramProgram,
     Kind,
 )
-from ionian.model_check.explore.native.diagrams.split import Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
 from ionian.model_check.explore.native.searching.engine import generating
 from ionian.model_check.explore.native.storing.pages import reserved
 from ionian.model_check.explore.native.storing.table import Words

@@ -10,7 +10,7 @@ from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from ionian.model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.forks import (
     fork,
     is_flat,
     join,
@@ -18,7 +18,7 @@ from ionian.model_check.explore.native.diagrams.kernel.forks import (
     minus,
     row_at,
 )
-from ionian.model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -28,7 +28,7 @@ from ionian.model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     FULL,
     MOST_QUESTIONS,

@@ -7,11 +7,16 @@ from ionian.model_check.explore.kernel_types import (
     Word,
 )
 from ionian.model_check.explore.native.compiling.runtime import copy_words
-from ionian.model_check.explore.native.diagrams.kernel.counting import answer, measure
-from ionian.model_check.explore.native.diagrams.kernel.forks import join, lies_in, meet, minus
-from ionian.model_check.explore.native.diagrams.kernel.heap import cleared, grow
-from ionian.model_check.explore.native.diagrams.kernel.parcels import admit, pack, unpack
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.counting import answer, measure
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.forks import (
+    join,
+    lies_in,
+    meet,
+    minus,
+)
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import cleared, grow
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.parcels import admit, pack, unpack
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     Area,
     At,
@@ -21,7 +26,7 @@ from ionian.model_check.explore.native.diagrams.kernel.records import (
     Parcel,
     Table,
 )
-from ionian.model_check.explore.native.diagrams.kernel.steps import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.steps import (
     advance,
     changed_levels,
     discover,

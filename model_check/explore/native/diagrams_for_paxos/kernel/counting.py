@@ -9,7 +9,7 @@ from ionian.model_check.explore.kernel_types import (
     Array,
     Word,
 )
-from ionian.model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.forks import (
     aligned,
     child_at,
     children_of,
@@ -17,7 +17,7 @@ from ionian.model_check.explore.native.diagrams.kernel.forks import (
     local_at,
     width_of,
 )
-from ionian.model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -29,7 +29,7 @@ from ionian.model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,

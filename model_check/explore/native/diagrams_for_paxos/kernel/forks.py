@@ -11,7 +11,7 @@ from ionian.model_check.explore.kernel_types import (
     Word,
 )
 from ionian.model_check.explore.native.compiling.runtime import copy_words
-from ionian.model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -22,7 +22,7 @@ from ionian.model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ionian.model_check.explore.kernel_types import Array, Word
 from ionian.model_check.explore.native.compiling.runtime import copy_words
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     ADDRESS_BITS,
     Area,
     At,

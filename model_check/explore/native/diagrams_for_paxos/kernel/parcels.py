@@ -7,9 +7,14 @@ from ionian.model_check.explore.kernel_types import (
     Word,
 )
 from ionian.model_check.explore.native.compiling.runtime import copy_words, count_bits
-from ionian.model_check.explore.native.diagrams.kernel.counting import below, forks_of
-from ionian.model_check.explore.native.diagrams.kernel.forks import fork, join, local_at, width_of
-from ionian.model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.counting import below, forks_of
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.forks import (
+    fork,
+    join,
+    local_at,
+    width_of,
+)
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -20,7 +25,7 @@ from ionian.model_check.explore.native.diagrams.kernel.heap import (
     recall,
     remember,
 )
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     FULL,
     MOST_LEVELS,
@@ -31,7 +36,7 @@ from ionian.model_check.explore.native.diagrams.kernel.records import (
     Memo,
     Parcel,
 )
-from ionian.model_check.explore.native.diagrams.kernel.steps import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.steps import (
     changed_levels,
     number_of,
     write_after,

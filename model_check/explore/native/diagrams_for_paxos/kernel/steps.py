@@ -12,8 +12,8 @@ from ionian.model_check.explore.native.compiling.runtime import (
     lowest_bit,
     part_of,
 )
-from ionian.model_check.explore.native.diagrams.kernel.cases import touches
-from ionian.model_check.explore.native.diagrams.kernel.forks import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.cases import touches
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.forks import (
     child_at,
     fork,
     is_flat,
@@ -23,7 +23,7 @@ from ionian.model_check.explore.native.diagrams.kernel.forks import (
     row_at,
     width_of,
 )
-from ionian.model_check.explore.native.diagrams.kernel.heap import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -35,7 +35,7 @@ from ionian.model_check.explore.native.diagrams.kernel.heap import (
     remember,
     spend,
 )
-from ionian.model_check.explore.native.diagrams.kernel.records import (
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import (
     EMPTY,
     FULL,
     MOST_LOCALS,

@@ -1,6 +1,6 @@
 """Compares the search over diagrams with CPython's search over single states, on random specs.
 
-`python -m tests.model_check.explore.diagrams.random_specs FIRST LAST` takes a range of seeds.
+`python -m tests.model_check.explore.diagrams_for_paxos.random_specs FIRST LAST` takes a range of seeds.
 """
 
 import itertools
@@ -20,9 +20,9 @@ from random_protocols import Generator, at_scope
 
 from ionian.model_check.explore import interpreter
 from ionian.model_check.explore.contract import Options, Stopped
-from ionian.model_check.explore.native.diagrams import program
-from ionian.model_check.explore.native.diagrams.search import DiagramSearch
-from ionian.model_check.explore.native.diagrams.split import Split, Unsuited
+from ionian.model_check.explore.native.diagrams_for_paxos import program
+from ionian.model_check.explore.native.diagrams_for_paxos.search import DiagramSearch
+from ionian.model_check.explore.native.diagrams_for_paxos.split import Split, Unsuited
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.spelling.steps import respelled
 from ionian.model_check.shared.running.evaluation import DEADLOCK

@@ -7,9 +7,9 @@ import pytest
 
 from ionian.model_check.explore.audit.reference import AuditError
 from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.native.diagrams.kernel import cases, commands, steps
-from ionian.model_check.explore.native.diagrams.program import DiagramProgram
-from ionian.model_check.explore.native.diagrams.search import DiagramSearch
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel import cases, commands, steps
+from ionian.model_check.explore.native.diagrams_for_paxos.program import DiagramProgram
+from ionian.model_check.explore.native.diagrams_for_paxos.search import DiagramSearch
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]  # hashes wrap around

@@ -8,15 +8,15 @@ import pytest
 from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.native.diagrams import handover
-from ionian.model_check.explore.native.diagrams.kernel.records import Area, At
-from ionian.model_check.explore.native.diagrams.task import SLOWER, Heap
+from ionian.model_check.explore.native.diagrams_for_paxos import handover
+from ionian.model_check.explore.native.diagrams_for_paxos.kernel.records import Area, At
+from ionian.model_check.explore.native.diagrams_for_paxos.task import SLOWER, Heap
 from ionian.spec.language import SpecError
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.model_check.explore.boxes.random_clusters import action, claim, cluster
-from tests.model_check.explore.diagrams import own_paxos
-from tests.model_check.explore.diagrams.random_specs import agree, compare_all, counts
+from tests.model_check.explore.diagrams_for_paxos import own_paxos
+from tests.model_check.explore.diagrams_for_paxos.random_specs import agree, compare_all, counts
 
 pytestmark = pytest.mark.slow
 SMALL = Scope(acceptor=3, ballot=2, value=2)
