@@ -86,7 +86,7 @@ def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:
         a.get("href") for a in ElementTree.fromstring(text).iter("{http://www.w3.org/2000/svg}a")
     }
     assert links == {f"lemmas.md#{name}" for name in needs_of("raft").stated}
-    assert "](raft.svg)" in TEXT
+    assert "](raft/lemmas.svg)" in TEXT
 
 
 @pytest.mark.slow

@@ -32,13 +32,11 @@ def refuse_if_hiding(name: str) -> None:
 
 
 def _roots() -> Iterator[Path]:
-    """The current folder, the path as it is now, and the folders above the importing file."""
+    """The current folder, the path as it is now, and the folders above each calling file."""
     yield from (Path(entry).absolute() for entry in ("", *sys.path))
     for frame, _ in walk_stack(sys._getframe()):
-        package = str(frame.f_globals.get("__name__")).partition(".")[0]
-        if package not in ("ionian", "importlib") and "__file__" in frame.f_globals:
+        if not str(frame.f_globals.get("__name__")).startswith("ionian."):
             yield from Path(frame.f_code.co_filename).absolute().parents
-            return
 
 
 def _meanings(name: str, root: Path) -> Iterator[str]:

@@ -1,6 +1,7 @@
 """Compares the search over diagrams with CPython's search over single states, on random specs.
 
-`python -m tests.model_check.explore.diagrams_for_paxos.random_specs FIRST LAST` takes a range of seeds.
+`python -m tests.model_check.explore.diagrams_for_paxos.random_specs FIRST LAST` takes a range of
+seeds.
 """
 
 import itertools
