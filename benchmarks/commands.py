@@ -49,7 +49,6 @@ _COMMANDS = {
         "prove paxos",
         "prove raft",
         "prove durable-raft",
-        "prove docs/two_phase_commit.py --suggest",
     ),
 }
 
