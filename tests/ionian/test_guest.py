@@ -133,7 +133,9 @@ def test_each_install_from_outside_the_checkout(tmp_path, way):
     output(tmp_path, "-m", "venv", "--without-pip", "venv")
     python = tmp_path / "venv/bin/python"
     source = {"wheel": [clone], "git": [f"git+{clone.as_uri()}"], "editable": ["-e", clone]}[way]
-    output(tmp_path, "-m", "pip", "--python", python, "install", "--no-compile", *source)
+    install = ["-m", "pip", "--python", python, "install", "--no-compile", *source]
+    # With the clone on its path, pip would take Ionian for installed.
+    output(tmp_path, *install, python=sys.executable)
 
     write(project, {"impl/raft/raft.go": ""})
     imports = "from ionian import Replica, Protocol\nfrom ionian.impl.raft import Raft\n"
