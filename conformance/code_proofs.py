@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from importlib import import_module
 from typing import Final, NoReturn
@@ -26,8 +26,9 @@ from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language import IonianError
 
 PROVABLE: Final = ("raft", "paxos")
-"""Each has its obligations in the folder `proof` of the package with its name."""
+"""Each has its obligations in the folder of `proofs/code/` with its name."""
 DEFAULT_NODES: Final = ANY_SIZE
+_WIDTH: Final = 76
 
 
 def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
@@ -118,9 +119,20 @@ def reproduction(proof: CodeProof) -> str:
     assert outcome.counterexample is not None, "so is this obligation"
     call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {outcome.name!r}"
     lines = ["from ionian.conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
-    for name, value in outcome.counterexample.inputs.items():
-        item = f" {name!r}: {value!r},"
-        if len(lines[-1]) + len(item) > 76 and lines[-1].strip():
+    for item in _unbroken_parts(outcome.counterexample.inputs):
+        if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():
             lines.append(" ")
         lines[-1] += item
     return "\n".join(lines).removesuffix(",") + "})"
+
+
+def _unbroken_parts(inputs: Inputs) -> Iterator[str]:
+    """Each input as Python. A table that is too long for a line comes entry by entry."""
+    for name, value in inputs.items():
+        whole = f" {name!r}: {value!r},"
+        if len(whole) < _WIDTH or not isinstance(value, Mapping):
+            yield whole
+        else:
+            yield f" {name!r}: {{"
+            yield from (f" {index}: {entry!r}," for index, entry in value.items())
+            yield " },"
