@@ -17,13 +17,13 @@ import pytest
 ROOT = Path(__file__).parents[1]
 
 _INSIDERS = (
-    "tests/conformance/planting.py",
-    "tests/conformance/quoting.py",
-    "tests/conformance/test_paxos.py",
-    "tests/conformance/test_raft_comparison.py",
+    "tests/conformance/planted/planting.py",
+    "tests/conformance/planted/quoting.py",
+    "tests/conformance/paxos/test_paxos.py",
+    "tests/conformance/raft/test_comparison.py",
     "tests/benchmarks/test_mutation.py",
-    "tests/ionian/test_prove_impl.py",
-    "tests/proofs/test_rule_cards.py",
+    "tests/ionian/cli/test_prove_impl.py",
+    "tests/ionian/shipped_proofs/test_rule_cards.py",
 )
 _CORE = r"(?:raft|paxos|multi_paxos)\b"
 _USES_A_CORE = re.compile(

@@ -26,7 +26,7 @@ written, and the messages that it sends. From time to time a test compares every
 **What is not compared.** A correct node may store, count and send in another way than ours. So only
 what others can notice must equal the spec: what a node has on disk, what it applies, and that the
 spec has sent each of its messages, too. A node may do less than the spec. No mistake can hide
-behind that (`tests/conformance/test_raft_tolerances.py` tries):
+behind that (`tests/conformance/raft/test_tolerances.py` tries):
 
 - *It does not send a message, or sends it later.* The network may do the same to any message. A
   message that is never sent again stops the cluster, and a stopped cluster is found at the end of a

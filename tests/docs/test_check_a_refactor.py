@@ -16,7 +16,7 @@ from ionian.cli.main import run
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.against.repositories import Repository
-from tests.conformance.mutants import REPOSITORY
+from tests.conformance.planted.mutants import REPOSITORY
 from tests.docs.pages import assert_shown
 
 DOCUMENT = (REPOSITORY / "docs" / "check-a-refactor.md").read_text(encoding="utf-8")

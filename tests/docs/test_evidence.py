@@ -51,7 +51,7 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
 def test_planted_mistakes_are_counted() -> None:
     rows = re.findall(
         r"^\| .*\.py`",
-        (ROOT / "tests" / "conformance" / "MUTANTS.md").read_text(encoding="utf-8"),
+        (ROOT / "tests" / "conformance" / "planted" / "MUTANTS.md").read_text(encoding="utf-8"),
         flags=re.MULTILINE,
     )
     assert f" {len(rows)} planted mistakes are found" in EVIDENCE

@@ -29,8 +29,8 @@ SMALLER = {
     "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
     "-m ionian.generate.ledger raft": "-m ionian.generate.ledger paxos",
     "-m ionian.generate.ledger deployed-raft": "-m ionian.generate.ledger voting",
-    "-m tests.conformance.mutants --write": (
-        "-m tests.conformance.mutants --write 'one vote too few'"
+    "-m tests.conformance.planted.mutants --write": (
+        "-m tests.conformance.planted.mutants --write 'one vote too few'"
     ),
     "-m tests.model_check.explore.boxes.random_clusters 0 500": (
         "-m tests.model_check.explore.boxes.random_clusters 0 2"
@@ -55,7 +55,7 @@ ELSEWHERE = {
     "-m benchmarks.runtime failover growth snapshot dicts link",
     *(f"-m ionian.generate.second_solver{option}" for option in ("", " --deployed")),
 }
-"""tests/benchmarks and tests/proofs run these."""
+"""tests/benchmarks and tests/ionian/generate run these."""
 NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
 
 

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 sys.path.insert(0, str(Path(__file__).parent / "bounded"))
-sys.path.insert(0, str(Path(__file__).parent / "traces"))
+sys.path.insert(0, str(Path(__file__).parent / "shared" / "given_steps"))
 from agreement import folded_step, of_interpreter
 from run_agreement import agree_on
 

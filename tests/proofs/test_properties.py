@@ -26,7 +26,7 @@ from ionian.spec.language.values import rule_id
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from ionian.spec.rules import rules_of
-from tests.proofs.test_rule_cards import needs_of, printed
+from tests.ionian.shipped_proofs.test_rule_cards import needs_of, printed
 from tests.proofs.test_why import OWN, says
 
 SPECS = {"raft": Raft, "paxos": Paxos}

@@ -5,7 +5,7 @@ import pytest
 from ionian import Scope, ScopeError
 from ionian.spec.paxos import Paxos
 from ionian.spec.quorums import explicit
-from tests.model_check.traces.falsified_traces import write_lines
+from tests.model_check.traces.etcd.falsified_traces import write_lines
 
 SUM = "any(self.term[p] + 1 == self.term[n] for p in Node)"
 

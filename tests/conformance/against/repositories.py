@@ -9,7 +9,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.conformance.quoting import requoted
+from tests.conformance.planted.quoting import requoted
 
 ROOT = Path(__file__).parents[3]
 

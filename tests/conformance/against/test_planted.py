@@ -9,7 +9,7 @@ from ionian.conformance.against.revision import Revision, read_working_tree
 from ionian.conformance.against.versions import Versions, root
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
 from ionian.folders import path_of
-from tests.conformance.mutants import everyone
+from tests.conformance.planted.mutants import everyone
 
 QUICK = ("a candidate leads with one vote too few", "Promise leaves before the promise is on disk")
 

@@ -24,7 +24,7 @@ from ionian.conformance.against.tapes.tape import Tape
 from ionian.conformance.against.versions import Versions, root
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.impl.raft import Entries
-from tests.conformance.planting import Replacement, setting
+from tests.conformance.planted.planting import Replacement, setting
 
 
 @pytest.fixture(autouse=True)

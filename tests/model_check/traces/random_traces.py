@@ -20,8 +20,8 @@ from ionian.model_check.traces.ionian.given_disks import given_disks
 from ionian.model_check.traces.ionian.lines import ROLES, read_header, read_lines
 from ionian.model_check.traces.monitor.etcd_lines import monitor_events
 from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
-from tests.model_check.traces import falsified_traces
-from tests.model_check.traces.careless_raft import MISTAKES, careless_trace
+from tests.model_check.traces.etcd import falsified_traces
+from tests.model_check.traces.ionian.careless_raft import MISTAKES, careless_trace
 
 ETCD = Path(__file__).parents[2] / "data" / "etcd"
 KINDS = ("correct", *["mistake"] * 5, *["changed"] * 3, "etcd")

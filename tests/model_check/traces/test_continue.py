@@ -13,8 +13,8 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import by_kind
-from tests.model_check.traces.falsified_traces import falsified_line
-from tests.model_check.traces.ionian_traces import (
+from tests.model_check.traces.etcd.falsified_traces import falsified_line
+from tests.model_check.traces.ionian.ionian_traces import (
     ELECTION,
     FIRST,
     HEADER,

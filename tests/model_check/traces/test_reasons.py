@@ -15,7 +15,7 @@ from ionian.model_check.traces.raft_rules import NAMED
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
-from tests.model_check.traces.ionian_traces import (
+from tests.model_check.traces.ionian.ionian_traces import (
     ASKED,
     ELECTION,
     FIRST,

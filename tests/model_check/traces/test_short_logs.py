@@ -9,9 +9,9 @@ import pytest
 from ionian.model_check.shared.inputs.input_lines import InputError
 from ionian.model_check.traces import short_logs
 from ionian.model_check.traces.validate import check_trace
-from tests.model_check.traces.etcd_by_hand import ByHand
-from tests.model_check.traces.falsified_traces import read_lines, write_lines
-from tests.model_check.traces.ionian_traces import (
+from tests.model_check.traces.etcd.etcd_by_hand import ByHand
+from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines
+from tests.model_check.traces.ionian.ionian_traces import (
     HEADER,
     checked,
     message,

@@ -18,7 +18,7 @@ from ionian.conformance.code_proofs import subject_of
 from ionian.model_check.symbolic.code.sources import codes_in, digest_of
 from ionian.model_check.symbolic.proving.campaign import prove_all
 from ionian.model_check.symbolic.proving.obligations import Settings
-from tests.conformance.quoting import requoted
+from tests.conformance.planted.quoting import requoted
 
 
 @dataclass(frozen=True)

@@ -9,9 +9,9 @@ from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_
 from ionian.impl.raft.configurations import Configurations
 from ionian.proofs.code.raft.members.obligations import SUFFIX
 from ionian.report.code_proof import CodeProofResult
-from tests.conformance.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
-from tests.conformance.rule_mutants import BREAKING_RULES
-from tests.conformance.strain_mutants import LAX
+from tests.conformance.planted.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
+from tests.conformance.planted.rule_mutants import BREAKING_RULES
+from tests.conformance.planted.strain_mutants import LAX
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 

@@ -6,8 +6,8 @@ import pytest
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of
 from ionian.report.code_proof import CodeProofResult
-from tests.conformance.mutants import everyone
-from tests.conformance.reported_mutants import BELIEFS_AND_TIMERS
+from tests.conformance.planted.mutants import everyone
+from tests.conformance.planted.reported_mutants import BELIEFS_AND_TIMERS
 from tests.proofs.code.editing import prove_calls
 
 IN_RAFT = {

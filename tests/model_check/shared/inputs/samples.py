@@ -7,8 +7,8 @@ from pathlib import Path
 
 from ionian.model_check.histories import Register, check_history, read_history
 from ionian.model_check.traces.validate import check_trace
-from tests.model_check.traces.falsified_traces import read_lines
-from tests.model_check.traces.ionian_traces import HEADER, REPLICATION
+from tests.model_check.traces.etcd.falsified_traces import read_lines
+from tests.model_check.traces.ionian.ionian_traces import HEADER, REPLICATION
 
 ROOT = Path(__file__).parents[4]
 WRITE = {

@@ -10,7 +10,7 @@ from ionian.model_check.shared.inputs.file import BY_POSITION
 from ionian.model_check.shared.inputs.input_lines import InputError
 from ionian.model_check.traces.ionian.merge import merge
 from tests.model_check.shared.inputs.samples import LINES, OBJECTS, joined, result_of
-from tests.model_check.traces.ionian_traces import step
+from tests.model_check.traces.ionian.ionian_traces import step
 
 EVENTS = {**OBJECTS, "jepsen": [*map(json.loads, LINES["jepsen in JSON"])]}
 DOCUMENTS = {

@@ -21,7 +21,7 @@ from tests.model_check.shared.inputs.samples import (
     joined,
     result_of,
 )
-from tests.model_check.traces.ionian_traces import step
+from tests.model_check.traces.ionian.ionian_traces import step
 
 OTHER_OUTPUT = ["=== RUN   TestElection", "[INFO] caf\udce9", 'config {ID:1 Level:"trace"}']
 OTHER_OBJECTS = [

@@ -1,0 +1,301 @@
+"""`impl/paxos` and `impl/multi_paxos` held against their specs: correct code passes, however it is
+written, and mistakes are found.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import replace
+from itertools import combinations, product
+from random import Random
+from types import SimpleNamespace
+
+import pytest
+
+from ionian.conformance import multi_paxos, paxos
+from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.checker import Unreadable
+from ionian.conformance.judges.ending import Stuck
+from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
+from ionian.conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
+from ionian.conformance.paxos.scenarios import RUNS as PAXOS_RUNS
+from ionian.conformance.paxos.translation import Translation
+from ionian.conformance.scenarios.chaos import Chaos
+from ionian.impl.multi_paxos.leadership import Leadership
+from ionian.impl.paxos import weighted
+from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
+from tests.conformance.planted.paxos_changes import (
+    CORRECT_MULTI_PAXOS,
+    CORRECT_PAXOS,
+    WRONG_MULTI_PAXOS,
+    WRONG_PAXOS,
+    newest_reply_first,
+    proposals_made_at_the_event,
+    small_batches_are_applied,
+)
+from tests.conformance.scenarios.cluster_machines import MultiPaxosMachine, PaxosMachine
+from tests.tiers import long_except
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "seed_and_nodes",
+    long_except([(0, 3), (1, 5), (2, 1), (3, 4)], product(range(4), [1, 3, 4, 5])),
+    ids=str,
+)
+@pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
+def test_seeded_runs_are_explained(runs, seed_and_nodes):
+    """Chaotic and simulated ones, with crashes in the middle of writes."""
+    outcome = runs.run(*seed_and_nodes)
+    assert outcome.failure is None, outcome.failure and outcome.failure.error
+    assert outcome.events > 500
+    assert outcome.steps > 0
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("nodes", [2, 3, 5, 7])
+@pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
+def test_many_seeded_runs(runs, nodes):
+    for seed in range(100, 400):
+        outcome = runs.run(seed, nodes)
+        assert outcome.failure is None, outcome.failure and outcome.failure.error
+
+
+ONE_COMMAND = [
+    "phase_1a",
+    "phase_1b",
+    "phase_1b",
+    "phase_1b",
+    "phase_2a",
+    "phase_2b",
+    "phase_2b",
+    "phase_2b",
+]
+"""The steps that the paper would name, without trouble."""
+
+
+def test_a_calm_run_of_paxos_is_explained_step_by_step():
+    c = paxos.PaxosCluster(nodes=3)
+    c.propose(1, b"x")
+    c.calm(4)
+    assert [s.action for s in c.checker.run.steps] == ONE_COMMAND
+    assert {h.node.chosen for h in c.hosts.values()} == {b"x"}
+
+
+def led() -> multi_paxos.MultiPaxosCluster:
+    """A cluster of Multi-Paxos that host 1 leads."""
+    c = multi_paxos.MultiPaxosCluster(nodes=3, election_ticks=3, check_quorum=False)
+    while c.hosts[1].node.role.value == "follower":
+        c.tick(1)
+    c.calm(4)
+    return c
+
+
+def test_a_calm_run_of_multi_paxos_is_explained_step_by_step():
+    c = led()
+    c.propose(1, b"x")
+    c.calm(4)
+    assert [s.action for s in c.checker.run.steps] == ONE_COMMAND
+
+
+def test_the_log_is_as_long_as_a_run_needs():
+    """300 commands, far beyond the slots that the spec's log has at first."""
+    c = led()
+    for _ in range(300):
+        c.propose(1)
+        c.calm(2)
+    assert c.hosts[1].node.commit_index == 300
+    assert Counter(s.action for s in c.checker.run.steps) == {
+        "phase_1a": 1,
+        "phase_1b": 3,
+        "phase_2a": 300,
+        "phase_2b": 900,
+    }
+
+
+# --- What is judged, and what is not
+
+
+def changes(paxos_changes, multi_paxos_changes):
+    """Each change with the runs of its implementation."""
+    both = [(PAXOS_RUNS, change) for change in paxos_changes] + [
+        (MULTI_PAXOS_RUNS, change) for change in multi_paxos_changes
+    ]
+    return pytest.mark.parametrize(
+        ("runs", "change"), [pytest.param(*c, id=f"{c[0].name}: {c[1].__name__}") for c in both]
+    )
+
+
+@pytest.mark.long
+@changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
+def test_a_correct_change_passes(runs, change, monkeypatch):
+    change(monkeypatch)
+    for seed in (0, 1):  # seed 0 has the scenarios, too
+        outcome = runs.run(seed, 3)
+        assert outcome.failure is None, outcome.failure and outcome.failure.error
+
+
+@pytest.mark.long
+@changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
+def test_a_correct_change_passes_many_runs(runs, change, monkeypatch):
+    change(monkeypatch)
+    for seed in range(60):
+        outcome = runs.run(seed, 3 + seed % 3)
+        assert outcome.failure is None, outcome.failure and outcome.failure.error
+
+
+def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch):
+    """One write holds a vote, a promise and a second vote. The replies leave in reverse order."""
+    newest_reply_first(monkeypatch)
+    assert PAXOS_RUNS.run(46, 4).failure is None
+
+
+@pytest.mark.parametrize(
+    "weights", [(2, 1, 1, 1, 2), (3, 1, 1), (1, 1, 1, 0), (1, 1, 1, 1, 1)], ids=str
+)
+def test_each_promise_of_a_quorum_may_decide_the_proposal(weights):
+    system, ids = weighted(dict(enumerate(weights, 1))), [*range(1, len(weights) + 1)]
+    found = [frozenset(a + 1 for a in q) for q in Translation(ids, system).quorum_system(len(ids))]
+    assert all(map(system, found))
+    for heard in (frozenset(some) for size in ids for some in combinations(ids, size)):
+        usable = set().union(*(q for q in found if q <= heard))
+        assert usable == (heard if system(heard) else set())
+
+
+@pytest.mark.slow
+def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need(monkeypatch):
+    """n1 and n5 weigh enough. The leader n2 has a higher vote than both."""
+    small_batches_are_applied(monkeypatch)
+    assert MULTI_PAXOS_RUNS.run(38, 5).failure is None
+
+
+@changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
+def test_no_mistake_hides_behind_what_is_tolerated(runs, change, monkeypatch):
+    change(monkeypatch)
+    error = next(
+        o.failure.error for seed in range(20) if (o := runs.run(seed, 3)).failure is not None
+    )
+    assert re.search((WRONG_PAXOS | WRONG_MULTI_PAXOS)[change], reason_of(error))
+
+
+def test_a_reply_may_leave_after_the_node_has_promised_a_higher_ballot():
+    """The spec takes the step where the acceptor could take it last."""
+    c = paxos.PaxosCluster(nodes=3)
+    c.propose(1)
+    c.work(1)
+    c.propose(2)
+    c.work(2)
+    c.deliver_all(1, 3)
+    c.deliver_all(2, 3)
+    c.begin(3)
+    (acceptor, replies), *_ = c.hosts[3].writing
+    late = replies.pop(0)
+    c.finish(3)
+    assert [str(s) for s in c.checker.run.steps[2:]] == ["phase_1b(a=a3, m=Prepare(ballot=1))"]
+    acceptor._outbox.append(late)
+    c.work(3)
+    assert [str(s) for s in c.checker.run.steps[2:]] == [
+        "phase_1b(a=a3, m=Prepare(ballot=0))",
+        "phase_1b(a=a3, m=Prepare(ballot=1))",
+    ]
+
+
+def test_a_promise_may_report_a_vote_that_the_same_write_replaces(monkeypatch):
+    proposals_made_at_the_event(monkeypatch)
+    c = led()
+    c.propose(1)
+    lead(c, 2, 3)
+    c.propose(2)
+    tell(c, 2, 1)
+    assert [v.command for m in c.links[1, 2] for v in getattr(m, "votes", ())] == [b"command 1"]
+    assert c.hosts[1].disk.storage.log.commands(1, 1) == [b"command 2"]
+
+
+def test_a_command_comes_from_a_client():
+    c = paxos.PaxosCluster(nodes=3)
+    c.hosts[1].node.proposer.propose(b"made up")
+    with pytest.raises(
+        RefinementViolation, match="n1 proposed b'made up', which no client has sent"
+    ):
+        c.calm(4)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
+def test_the_quorums_are_those_of_the_config(runs):
+    """n1 weighs as much as the other three together, and one more is a quorum with it."""
+    runs = replace(runs, draw_settings=lambda _: {"quorums": weighted({1: 3, 2: 1, 3: 1, 4: 1})})
+    for seed in range(1, 4):
+        assert runs.run(seed, 4).failure is None
+
+
+def test_quorums_must_meet():
+    c = multi_paxos.MultiPaxosCluster(nodes=4, quorums=lambda present: len(present) >= 2)
+    with pytest.raises(
+        RefinementViolation, match=r"\{n1, n2\} and \{n3, n4\} are quorums without a common member"
+    ):
+        c.tick(1)
+
+
+def test_an_attribute_that_the_checker_reads_is_missing():
+    """One message says what is missing, and where the list of all that is read stands."""
+    c = paxos.PaxosCluster(nodes=3)
+    c.hosts[1].disk.storage.acceptor = SimpleNamespace(max_bal=None)
+    c.propose(1)
+    with pytest.raises(
+        Unreadable,
+        match=(
+            r"^SimpleNamespace has no attribute `max_vote`, which the checker reads\. "
+            r".* conformance/paxos/mapping\.py lists all"
+        ),
+    ):
+        c.work(1)
+
+
+@pytest.mark.parametrize("machine", [PaxosMachine, MultiPaxosMachine])
+def test_what_changes_is_all_that_changes(machine):
+    """The mapping in full, now and then: nothing that the comparison of what changed could have
+    missed.
+    """
+    cluster = machine.make(3, 1)
+    chaos = Chaos(cluster, Random("full"))
+    for number in range(1500):
+        chaos.event()
+        if number % 25 == 0:
+            machine.compare_everything(cluster)
+    assert cluster.checker.run.length > 20
+
+
+def test_a_read_that_waits_for_the_next_write_is_found(monkeypatch):
+    """A leader proposes nothing in a slot in which only a node outside its quorum has voted."""
+    monkeypatch.setattr(Leadership, "fill", lambda self, last_slot: None)
+    failure = MULTI_PAXOS_RUNS.scenario(vote_unknown_to_the_leader, 3).failure
+    assert isinstance(failure.error, Stuck)
+    assert "n3 accepted a read 1,000 ticks ago" in str(failure.error)
+
+
+def test_a_mistake_is_told_and_shown_again(monkeypatch):
+    """An acceptor forgets that it promised: what the spec refuses, and calls that show it again."""
+    handle = Acceptor._phase_1b
+
+    def forgets(self, m):
+        before = self.state
+        handle(self, m)
+        self.state = AcceptorState(before.max_bal, before.max_vote)
+
+    monkeypatch.setattr(Acceptor, "_phase_1b", forgets)
+    failure = next(
+        o.failure for seed in range(20) if (o := PAXOS_RUNS.run(seed, 3)).failure is not None
+    )
+    failure = shorten(failure, PAXOS_RUNS)
+    assert isinstance(failure.error, RefinementViolation)
+    assert failure.error.differences[0].variable == "max_bal"
+    assert len(failure.play.moves) < 10
+    assert isinstance(failure.play.replay()[0], RefinementViolation)
+    code = failure.play.as_code()
+    assert code.startswith("from ionian.conformance.paxos import PaxosCluster\n")
+    with pytest.raises(RefinementViolation):
+        exec(code, {})

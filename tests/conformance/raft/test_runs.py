@@ -1,0 +1,273 @@
+"""Seeded runs of `impl/raft`, each event of which is some steps of the spec, or none."""
+
+from __future__ import annotations
+
+from collections import Counter
+from random import Random
+
+import pytest
+
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges import ending
+from ionian.conformance.judges.ending import Stuck, World
+from ionian.conformance.raft import steps
+from ionian.conformance.raft.checker import Checker
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.scenarios import (
+    RUNS,
+    SCENARIOS,
+    draw_settings,
+    old_snapshot,
+    read_in_a_minority,
+    replaced_while_written,
+    snapshot_under_way,
+    snapshot_within_the_log,
+)
+from ionian.conformance.scenarios.chaos import Chaos, Recorder
+from ionian.impl.raft import MessageError
+from ionian.impl.raft.messages import VoteReply
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.network import Link
+from ionian.impl.simulation.simulation import Simulation
+from ionian.report.conformance import text
+from ionian.spec.language.errors import IonianError
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from tests.conformance.raft.full_comparison import all_differences
+
+
+@pytest.mark.slow
+@pytest.mark.refinement
+@pytest.mark.parametrize("nodes", [1, 2, 3, 5])
+def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
+    for seed in range(budget // 6):
+        assert RUNS.chaos(seed, nodes).failure is None
+
+
+@pytest.mark.slow
+@pytest.mark.refinement
+@pytest.mark.parametrize("nodes", [3, 5])
+def test_runs_in_simulated_time(nodes, budget):
+    for seed in range(budget // 15):
+        outcome = RUNS.simulation(seed, nodes)
+        assert outcome.failure is None
+        assert outcome.events > 1_000
+
+
+@pytest.mark.parametrize("method", ["tick", "step", "ready", "advance", "propose", "read"])
+def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(monkeypatch, method):
+    def refuse(*_):
+        raise MessageError("AppendEntries", "term", "planted")
+
+    monkeypatch.setattr(f"ionian.impl.raft.core.Raft.{method}", refuse)
+    failure = RUNS.simulation(0, 3).failure
+    assert "AppendEntries.term: planted" in str(failure.error)
+    short = shorten(failure, RUNS)
+    assert len(short.play.moves) <= 5
+    with pytest.raises(MessageError):
+        exec(short.as_code(), {})
+
+
+def test_the_comparison_of_what_changed_misses_nothing():
+    for seed in range(6):
+        random = Random(f"chaos {seed}")
+        cluster = RaftCluster(3, seed, **draw_settings(random))
+        chaos = Chaos(cluster, random)
+        for number in range(1_000):
+            chaos.event()
+            if number % 10 == 0:
+                assert all_differences(cluster) == []
+
+
+def test_one_seed_is_one_run():
+    first, second = (RUNS.chaos(5, 3) for _ in range(2))
+    assert (first.events, first.steps) == (second.events, second.steps)
+
+
+def test_a_run_is_a_value_that_happens_again():
+    random = Random(3)
+    cluster = RaftCluster(3, 3, election_ticks=3)
+    chaos = Chaos(cluster, random)
+    for _ in range(500):
+        chaos.event()
+    error, moves = cluster.play().replay()
+    assert error is None
+    assert moves == cluster.moves
+
+
+def test_a_simulated_run_is_a_run_of_calls_too():
+    """Messages that are lost, that overtake each other, and that come twice."""
+
+    def observe(event):
+        recorder(event)
+
+    simulation = Simulation(
+        SimulatedCluster(link=Link(loss=0.1, duplication=0.3, reordering=0.3)),
+        observer=observe,
+        seed=1,
+    )
+    recorder = Recorder(Checker(simulation.hosts))
+    simulation.run(300_000)
+    moves = recorder.moves()
+    assert any(move[0] == "deliver" and move[-1] is True for move in moves)
+    again = RaftCluster(3, 1)
+    for name, *arguments in moves:
+        getattr(again, name)(*arguments)
+    assert again.checker.events == recorder.checker.events
+    assert again.checker.run.steps == recorder.checker.run.steps
+
+
+def a_cluster_with_a_leader() -> RaftCluster:
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
+    c.elect(1)
+    assert c.hosts[1].node.role.name == "LEADER"
+    return c
+
+
+def taken(c: RaftCluster) -> Counter[str]:
+    return Counter(step.action for step in c.checker.run.steps)
+
+
+def test_a_leader_that_crashes_loses_what_it_was_still_writing():
+    c = a_cluster_with_a_leader()
+    c.propose(1)
+    c.propose(1)
+    c.begin(1)
+    c.crash(1, surviving=1)
+    assert taken(c)["lose_unwritten"] == 1
+    c.restart(1)
+    assert c.hosts[1].node.log.last_index == 2
+    assert len(c.checker.run.peek("log", c.checker.nodes[1].node)) == 2
+
+
+def test_a_vote_that_survives_its_crash_was_cast_in_silence():
+    c = RaftCluster(3, election_ticks=3, pre_vote=False)
+    for _ in range(6):
+        c.tick(1)
+    c.begin(1)
+    c.crash(1, surviving=1)
+    assert taken(c) == {"vote_in_silence": 1}
+
+
+def test_of_a_call_a_beginning_survives():
+    c = a_cluster_with_a_leader()
+    for _ in range(3):
+        c.propose(1)
+    c.begin(1)
+    c.deliver(1, 2)
+    c.begin(2)
+    c.crash(2, surviving=2)
+    assert taken(c)["store_in_silence"] == 1
+    assert c.hosts[2].disk.storage.last_index() == 3
+
+
+def played(scenario, nodes=3) -> RaftCluster:
+    c = RUNS.cluster_for(scenario, nodes)
+    scenario(c)
+    return c
+
+
+@pytest.mark.parametrize(
+    ("scenario", "nodes"), [(s, nodes) for nodes, scenarios in SCENARIOS.items() for s in scenarios]
+)
+def test_what_is_scripted_is_explained(scenario, nodes):
+    assert all_differences(played(scenario, nodes)) == []
+
+
+def test_a_read_in_a_minority_is_not_answered():
+    c = played(read_in_a_minority, 5)
+    assert c.hosts[3].node.commit_index > c.hosts[1].node.commit_index
+    assert len(c.hosts[1].node.reads) == 1
+
+
+def test_a_snapshot_within_the_log_takes_nothing_away():
+    c = played(snapshot_within_the_log)
+    assert (c.hosts[3].node.commit_index, c.hosts[3].node.log.last_index) == (3, 4)
+
+
+def test_an_entry_replaced_while_it_is_written_is_written_again():
+    c = played(replaced_while_written)
+    assert c.hosts[1].disk.storage.term(2) == 2
+
+
+# --- The end of the trouble
+
+
+def test_when_the_trouble_is_over_clients_are_served():
+    c = a_cluster_with_a_leader()
+    c.crash(1)
+    c.recover()
+    assert all(host.completed for host in c.hosts.values())
+    assert all(name != "recover" for name, *_ in c.moves)
+
+
+def test_a_cluster_that_serves_nobody_is_stuck(monkeypatch):
+    monkeypatch.setattr("ionian.conformance.scenarios.cluster.PATIENCE", 20)
+    monkeypatch.setattr("ionian.impl.raft.core.Raft.step", lambda node, message: None)
+    failure = RUNS.chaos(1, 3, count=50).failure
+    assert isinstance(failure.error, Stuck)
+    assert shorten(failure, RUNS).play.moves == [("recover", World())]
+    assert "There has been no leader for 20 ticks." in text(failure)
+
+
+def test_a_snapshot_is_a_call_that_begins_at_the_first_entry():
+    c = a_cluster_with_a_leader()
+    snapshot_under_way(c, 1, 3)
+    c.deliver(1, 3)
+    c.calm(2)
+    assert taken(c)["send_snapshot"] == 1
+    assert c.hosts[3].disk.storage.first_index() > 1
+    assert all_differences(c) == []
+
+
+def test_a_snapshot_that_survives_a_crash_was_restored_in_silence():
+    c = a_cluster_with_a_leader()
+    snapshot_under_way(c, 1, 3)
+    c.deliver(1, 3)
+    c.begin(3)
+    c.crash(3, surviving=3)
+    assert taken(c)["restore_in_silence"] == 1
+    c.restart(3)
+    assert c.hosts[3].node.commit_index > 0
+
+
+def test_an_old_snapshot_is_answered_with_what_is_committed():
+    c = played(old_snapshot)
+    assert taken(c)["acknowledge_committed"] == 1
+    assert all_differences(c) == []
+    assert c.hosts[3].disk.storage.first_index() > c.hosts[1].disk.storage.first_index()
+
+
+@pytest.mark.long
+def test_together_the_runs_take_every_step_that_the_spec_has():
+    found: Counter[str] = Counter()
+    for seed in range(300):
+        random = Random(f"chaos {seed}")
+        cluster = RaftCluster(3, seed, **draw_settings(random))
+        chaos = Chaos(cluster, random)
+        for _ in range(2_000):
+            chaos.event()
+        found += taken(cluster)
+        found += RUNS.featured(1, seed, 3).covered
+    assert {a.name for a in DeployedRaft.ir.actions} - found.keys() <= {
+        "restore_in_silence",
+        "acknowledge_committed",
+    }
+
+
+def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
+    monkeypatch.delitem(steps.HANDLERS, VoteReply)
+    c = a_cluster_with_a_leader()
+    assert taken(c)["handle_vote_reply"] == 1
+    c.propose(1)
+    c.calm(3)
+    assert all_differences(c) == []
+
+
+def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
+    as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", ending.__file__, "eval")
+    monkeypatch.setattr(ending, "leader_of", eval(as_if_there))
+    with pytest.raises(
+        IonianError,
+        match=r"Raft has no attribute `chief`, which conformance/judges/ending.py:1 reads",
+    ):
+        RUNS.chaos(0, 3, count=10)
