@@ -78,7 +78,7 @@ SHOWN = {
     "new entries get the previous term": Shows(0, "client_request", "receive"),
     "a heartbeat carries the wrong prev_log_term": Shows(14, "append_entries", "send"),
 }
-RARE = "takes a rarer run: a trace of it stands in test_traces.py"
+RARE = "takes a rarer run: a trace of it stands in test_invalid_lines.py"
 KNOWS_LESS = (
     "harmless: a leader that knows less sends again what the follower has, and commits later"
 )
