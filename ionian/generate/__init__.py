@@ -5,6 +5,7 @@
 - `commands.py`: the options in docs/cli.md.
 - `lemma_pages.py`, `rule_pages.py`: the properties, lemmas and rules in `proofs/`.
 - `proof_scopes.py`: what the proofs of the code cover, in docs/evidence.md.
+- `clone.py`: the message for an installed Ionian, which has no pages.
 
 These run a solver, so each is started alone:
 

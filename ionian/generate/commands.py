@@ -14,6 +14,7 @@ from pathlib import Path
 import click
 
 from ionian.cli.main import COMMANDS
+from ionian.generate.clone import require_clone
 
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
 MARK = "<!-- `python -m ionian.generate` writes the rest of this page from the commands. -->"
@@ -89,6 +90,7 @@ def current(page: str) -> str:
 
 def main() -> None:
     """Write the page."""
+    require_clone()
     PAGE.write_text(current(PAGE.read_text(encoding="utf-8")), encoding="utf-8")
 
 

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ionian.folders import folder_of
 from ionian.generate import rule_pages as pages
+from ionian.generate.clone import require_clone
 from ionian.model_check.prove.graph import proof_graph, to_svg
 from ionian.model_check.prove.ledger import ledger_of, read_ledger
 from ionian.model_check.prove.needs import Needs
@@ -114,6 +115,7 @@ def picture() -> str:
 
 def main() -> None:
     """Write the pages and the picture."""
+    require_clone()
     for name in SHIPPED:
         page_of(name).write_text(page(name), encoding="utf-8")
     for name in pages.PAGES:

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 import click
 
+from ionian.generate.clone import require_clone
 from ionian.generate.ledger import worth_keeping
 from ionian.generate.second_solver import decide, write_row
 from ionian.model_check.progress import ledger
@@ -100,6 +101,8 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
     """Write the ledgers of some proofs of progress."""
     if not specs and not asks_cvc5:
         raise click.UsageError("name a proof, or write --cvc5")
+    if asks_cvc5:
+        require_clone()
     for spec in specs:
         claims = ClaimProver(find_progress(spec), frozenset(), Limits(_SECONDS))
         record_claims(claims)

@@ -18,6 +18,7 @@ import click
 import z3
 
 from ionian.folders import folder_of
+from ionian.generate.clone import require_clone
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.prove.obligations import UNTOUCHED, Obligation, Query
 from ionian.model_check.prove.prover import Limits, Prover, Support
@@ -124,6 +125,7 @@ def write_row(proof: str, answers: Iterable[str]) -> None:
 @click.option("--deployed", is_flag=True, help="Ask about the proof of AnyRaft and DeployedRaft.")
 def main(deployed: bool) -> None:
     """Ask about the proofs of Voting, Paxos, Multi-Paxos and Raft, and write the table."""
+    require_clone()
     for name in ("any-raft",) if deployed else ("voting", "paxos", "multi-paxos", "raft"):
         found = list(opinions(shipped_proof(name)))
         write_row(name, (opinion.answer for opinion in found))

@@ -1,0 +1,25 @@
+"""The programs that rewrite pages, where Ionian is installed without the pages."""
+
+from functools import partial
+
+import pytest
+
+from ionian.generate import clone, commands, lemma_pages, progress_ledger, second_solver
+
+PROGRAMS = {
+    "commands": commands.main,
+    "lemma_pages": lemma_pages.main,
+    "progress_ledger": partial(progress_ledger.main, ["--cvc5"]),
+    "second_solver": partial(second_solver.main, []),
+}
+
+pytestmark = pytest.mark.slow  # the programs load all proofs
+
+
+@pytest.mark.parametrize("name", PROGRAMS)
+def test_without_a_clone_there_is_one_message(name, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(clone, "PACKAGE", tmp_path / "ionian")
+    with pytest.raises(SystemExit, match="^2$"):
+        PROGRAMS[name]()
+    (message,) = capsys.readouterr().err.splitlines()
+    assert message.endswith("run it in a clone")
