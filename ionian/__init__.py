@@ -28,6 +28,7 @@ from typing import TYPE_CHECKING, Any
 
 from ionian.folders import FOLDERS
 from ionian.former.names import finder as _finder
+from ionian.former.names.modules import IN_IONIAN
 
 if TYPE_CHECKING:
     from ionian.conformance.own_raft.harness.node import AsyncNode as AsyncNode
@@ -56,9 +57,9 @@ if TYPE_CHECKING:
     from ionian.impl.runtime.replica.status import Status as Status
     from ionian.impl.runtime.roster import Lease as Lease
     from ionian.impl.runtime.testing.simulated import assert_replicates as assert_replicates
-    from ionian.model_check.explore.check import Result as Result
     from ionian.model_check.explore.check import check as check
     from ionian.model_check.explore.refine import refine as refine
+    from ionian.model_check.explore.result import Result as Result
     from ionian.model_check.explore.simulate import Simulation as Simulation
     from ionian.model_check.explore.simulate import simulate as simulate
     from ionian.model_check.explore.state_graph import state_graph as state_graph
@@ -82,7 +83,7 @@ _PLACES = {
     "prove": "ionian.report.proving",
     "prove_impl": "ionian.report.proving",
     "Trace": "ionian.model_check.shared.running.trace",
-    "Result": "ionian.model_check.explore.check",
+    "Result": "ionian.model_check.explore.result",
     "check": "ionian.model_check.explore.check",
     "refine": "ionian.model_check.explore.refine",
     "Simulation": "ionian.model_check.explore.simulate",
@@ -131,8 +132,8 @@ _OWN_RAFT = {
 
 def __getattr__(name: str) -> Any:
     """Import a public name when it is first used."""
-    if name == "main":  # the script of an earlier `pip install -e` calls it
-        return importlib.import_module("ionian.__main__").main
+    if name in IN_IONIAN:
+        return getattr(importlib.import_module(IN_IONIAN[name]), name)
     if name == "__version__":
         return importlib.import_module("ionian.model_check").__version__
     if name.startswith("__") and name != "__all__":
@@ -151,7 +152,3 @@ def __getattr__(name: str) -> Any:
             f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME, *_OWN_RAFT]))}"
         )
     return getattr(importlib.import_module(_PLACES.get(name, "ionian.spec.language")), name)
-
-
-def check_packages(only: str | None = None) -> None:
-    """Do nothing. Earlier programs call this, but no package of a user can hide Ionian's."""

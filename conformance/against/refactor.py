@@ -6,7 +6,6 @@ import ast
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict
 
-from ionian.conformance.against import ladder
 from ionian.conformance.against.behaviour import HASTE
 from ionian.conformance.against.ladder import Ladder, Rung, Rungs
 from ionian.conformance.against.proof import Proof, Status
@@ -20,7 +19,6 @@ from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered,
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import IonianError
 
-PROOF_NODES = ladder.PROOF_NODES
 LEFT_OUT_OF_PROOF = "the proof leaves out"
 OTHER_FILES = "not covered: changes in"
 

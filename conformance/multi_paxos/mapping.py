@@ -20,9 +20,9 @@ from typing import Any, Protocol, TypeAlias
 from ionian.conformance.judges.checker import Cells, WrongEvent
 from ionian.conformance.judges.describe import describe_ballot
 from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.multi_paxos import MemoryStorage, Ready, Vote, messages
 from ionian.impl.multi_paxos import Run as RunOfSlots
-from ionian.impl.simulation.disk import Disk
 from ionian.spec.abstract.consensus_log import Slot
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.paxos import Prepare, Proposal
@@ -54,7 +54,7 @@ class CheckedNode(Protocol):
         """With leases: by how many ticks the time of an event may be wrong."""
 
     @property
-    def disk(self) -> Disk[MemoryStorage, Any]:
+    def disk(self) -> MemoryDisk[MemoryStorage, Any]:
         """The state on disk.
 
         The checker reads `storage.max_bal` and, with leases, `storage.lease_vote`.

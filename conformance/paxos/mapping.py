@@ -15,9 +15,9 @@ from typing import Any, Protocol, TypeAlias
 
 from ionian.conformance.judges.checker import Cells
 from ionian.conformance.paxos.translation import Translation
+from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.host.paxos_host import PaxosNode, PaxosStorage
 from ionian.impl.paxos import messages
-from ionian.impl.simulation.disk import Disk
 from ionian.spec.paxos import Accept, Accepted, Prepare, Promise
 
 SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
@@ -38,7 +38,7 @@ class CheckedNode(Protocol):
         """The node's Config: `quorums`, where the cluster does not use majorities."""
 
     @property
-    def disk(self) -> Disk[PaxosStorage, Any]:
+    def disk(self) -> MemoryDisk[PaxosStorage, Any]:
         """The state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
 
     @property

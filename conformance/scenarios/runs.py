@@ -94,6 +94,7 @@ class Runs:
         situations: Events that belong together. They happen in random runs, and in short runs of
             their own.
         weighted: Whether the implementation accepts other quorum systems than majorities.
+        guided_runs: Has no effect. Programs for earlier releases give it.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
         beliefs: What the checker compares if the nodes show it.
@@ -120,6 +121,7 @@ class Runs:
     workload: Workload = Workload()
     situations: Sequence[Situation] = ()
     weighted: bool = False
+    guided_runs: int = 0
     make_node: str = ""
     routes: Sequence[Route] = ()
     beliefs: Sequence[str] = ()

@@ -6,10 +6,8 @@ Each method gets its minimum, p50 and p99, for each region of the leader and of 
 from __future__ import annotations
 
 import math
-import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from types import ModuleType
 from typing import Any
 
 from ionian.impl.latency import outage
@@ -280,13 +278,3 @@ def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dic
         "clusters": [s.to_json() for s in studies],
         "figures": figures,
     }
-
-
-class _CallableModule(ModuleType):
-    """`impl.latency.study` is this module, and it was the name of `run_study`. Both uses work."""
-
-    def __call__(self, topology: Topology, nodes: int, settings: Settings) -> Study:
-        return run_study(topology, nodes, settings)
-
-
-sys.modules[__name__].__class__ = _CallableModule

@@ -27,8 +27,6 @@ Also in this folder:
 
 - `cluster.py`, `workload.py`: what is simulated.
 - `network.py`, `latency.py`: links, and distributions of times.
-- `host.py`, `raft_host.py`, `paxos_host.py`, `multi_paxos_host.py`, `disk.py`, `events.py`: former
-  names of the modules of `impl/host`.
 - `changes.py`: the operator who changes the members. `clocks.py`: the drifting clocks of leases.
 - `history.py`: what clients saw.
 """

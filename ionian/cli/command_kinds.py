@@ -18,7 +18,7 @@ from ionian.model_check.shared.running.trace import (
 )
 from ionian.spec.language import Protocol, Scope, ScopeError
 from ionian.spec.language.errors import did_you_mean
-from ionian.spec.language.protocol import kind_names
+from ionian.spec.language.sizing import kind_names
 from ionian.spec.language.switches import switches_for
 
 

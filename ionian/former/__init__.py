@@ -6,5 +6,9 @@ Help hides these names; docs/upgrading.md lists them.
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
 - `json_keys.py`: former keys in the files of `--json`.
-- `latency.py`, `linearizability.py`, `native.py`, `suggestion.py`: what four former modules held.
+- `latency.py`, `native.py`, `suggestion.py`: what three former modules held.
 """
+
+
+def check_packages(only: str | None = None) -> None:
+    """Do nothing. Earlier programs call this, but no package of a user can hide Ionian's."""

@@ -5,6 +5,7 @@ from ionian.model_check.explore.native import explore, explore_for, walk
 from ionian.spec.language import Protocol
 
 __all__ = ["explore", "explore_depth_first", "explore_for", "source", "walk"]
+__path__: list[str] = []  # it was a package, and its modules have aliases
 
 explore_depth_first = explore
 

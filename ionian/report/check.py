@@ -6,11 +6,11 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.model_check.explore.check import Result
 from ionian.model_check.explore.contract import Figures
 from ionian.model_check.explore.ladder import Ladder
 from ionian.model_check.explore.plan import ONE_PROCESS
 from ionian.model_check.explore.refine import RefinementResult
+from ionian.model_check.explore.result import Result
 from ionian.model_check.explore.simulate import Simulation
 from ionian.model_check.shared.explaining.lanes import for_ever
 from ionian.model_check.shared.process.progress import announced

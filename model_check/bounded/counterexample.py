@@ -20,7 +20,7 @@ from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.verdict import EngineError, as_json
 from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.protocol import within_scope
+from ionian.spec.language.states import within_scope
 
 DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an expression without a value."""

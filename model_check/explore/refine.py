@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ionian.model_check.explore.check import Result, search
+from ionian.model_check.explore.check import search
 from ionian.model_check.explore.contract import Options, Progress, Save
 from ionian.model_check.explore.interpreter import RefinementMapping
+from ionian.model_check.explore.result import Result
 from ionian.model_check.explore.search_caveats import extent
 from ionian.model_check.explore.spec_digest import spec_digest
 from ionian.model_check.explore.time_limit import in_time, one_clock

@@ -14,12 +14,13 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from ionian.model_check.explore.check import Result, check
+from ionian.model_check.explore.check import check
 from ionian.model_check.explore.contract import Progress
 from ionian.model_check.explore.distinct_values import with_distinct_values
 from ionian.model_check.explore.fewer_actions import with_actions, without_needless_steps
 from ionian.model_check.explore.ladder import Ladder
 from ionian.model_check.explore.reduction.messages import is_eager_by_default
+from ionian.model_check.explore.result import Result
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation

@@ -16,7 +16,7 @@ from ionian.model_check.shared.verdicts.spec_caveats import unasked
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol
-from ionian.spec.language.protocol import sort_option
+from ionian.spec.language.sizing import sort_option
 
 if TYPE_CHECKING:
     from ionian.model_check.explore.result import Result

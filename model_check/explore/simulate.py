@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ionian.model_check.explore.audit.reference import AuditError
-from ionian.model_check.explore.check import ENGINES
 from ionian.model_check.explore.contract import Progress, interruptible, with_some_engine
 from ionian.model_check.explore.liveness.wanted import temporal
+from ionian.model_check.explore.plan import ENGINES
 from ionian.model_check.explore.random_walks import Task, Walked
 from ionian.model_check.explore.random_walks import walk as walk_by_interpreter
 from ionian.model_check.explore.search_caveats import UNAUDITED

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
-from ionian.model_check.explore.check import Result
 from ionian.model_check.explore.contract import ending_in_order
 from ionian.model_check.explore.ladder import EXAMPLE, Ladder
+from ionian.model_check.explore.result import Result
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json

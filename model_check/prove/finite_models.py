@@ -31,7 +31,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol, Scope, State, ir
-from ionian.spec.language.protocol import kind_names
+from ionian.spec.language.sizing import kind_names
 from ionian.spec.language.types import SortType
 
 _SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))

@@ -59,13 +59,7 @@ Also in this folder:
 from ionian.spec.language.choices import enabled
 from ionian.spec.language.configurations import configuration
 from ionian.spec.language.context import Scope
-from ionian.spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
-from ionian.spec.language.ladder import Rung
-from ionian.spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
-from ionian.spec.language.protocol import (
-    Protocol,
-    State,
-    Step,
+from ionian.spec.language.decorators import (
     action,
     action_property,
     constraint,
@@ -80,6 +74,11 @@ from ionian.spec.language.protocol import (
     refines,
     witness,
 )
+from ionian.spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
+from ionian.spec.language.ladder import Rung
+from ionian.spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
+from ionian.spec.language.protocol import Protocol
+from ionian.spec.language.states import State, Step
 from ionian.spec.language.values import (
     Channels,
     Constant,

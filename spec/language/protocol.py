@@ -1,6 +1,5 @@
 """Runs a spec as ordinary Python: its states, its actions and its base class."""
 
-# ruff: noqa: PLC0414  # programs import the decorators and states from here
 from __future__ import annotations
 
 import ast
@@ -16,19 +15,6 @@ from ionian.spec.language import ir as tree
 from ionian.spec.language.choices import initial_choices, values_in
 from ionian.spec.language.context import Context, QuorumSystem, Scope, activate, active
 from ionian.spec.language.counted_quorums import majorities
-from ionian.spec.language.decorators import action as action
-from ionian.spec.language.decorators import action_property as action_property
-from ionian.spec.language.decorators import constraint as constraint
-from ionian.spec.language.decorators import eventually as eventually
-from ionian.spec.language.decorators import eventually_always as eventually_always
-from ionian.spec.language.decorators import infinitely_often as infinitely_often
-from ionian.spec.language.decorators import invariant as invariant
-from ionian.spec.language.decorators import lane as lane
-from ionian.spec.language.decorators import leads_to as leads_to
-from ionian.spec.language.decorators import lemma as lemma
-from ionian.spec.language.decorators import may_end as may_end
-from ionian.spec.language.decorators import refines as refines
-from ionian.spec.language.decorators import witness as witness
 from ionian.spec.language.dropping import without_parts
 from ionian.spec.language.edge.running import run
 from ionian.spec.language.errors import (
@@ -47,14 +33,15 @@ from ionian.spec.language.optional_parts import not_taken_over, parts_of, sizes_
 from ionian.spec.language.parser import read_protocol, with_sorts
 from ionian.spec.language.plain_bases import avoid_clashes
 from ionian.spec.language.set_order import AscendingSet, ascending, order_matters
-from ionian.spec.language.sizing import add_quorum_kinds, check_quorum_sorts, check_tables
-from ionian.spec.language.sizing import kind_names as kind_names
-from ionian.spec.language.sizing import sort_option as sort_option
+from ionian.spec.language.sizing import (
+    add_quorum_kinds,
+    check_quorum_sorts,
+    check_tables,
+    kind_names,
+    sort_option,
+)
 from ionian.spec.language.source import class_text
-from ionian.spec.language.states import Overgrown as Overgrown
-from ionian.spec.language.states import State as State
-from ionian.spec.language.states import Step as Step
-from ionian.spec.language.states import within_scope as within_scope
+from ionian.spec.language.states import Overgrown, State, Step, within_scope
 from ionian.spec.language.switches import init_with, with_switches
 from ionian.spec.language.types import SortType, elements_of
 from ionian.spec.language.values import ChannelSlot, Map, Seq, rule_id

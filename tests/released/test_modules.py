@@ -1,5 +1,6 @@
 """The modules of earlier releases can still be imported, and are the present ones."""
 
+import re
 import subprocess
 import sys
 from importlib import import_module
@@ -29,7 +30,7 @@ def python(*words):
 def test_a_former_name_is_the_present_module():
     assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 34
     for former, home in MOVED.items():
-        package, _, name = former.replace("cli.", "ionian.cli.").rpartition(".")
+        package, _, name = re.sub(r"^cli\.", "ionian.cli.", former).rpartition(".")
         present = import_module(f"ionian.{home}")
         assert getattr(__import__(package, fromlist=[name]), name) is present
         assert import_module(f"{package}.{name}") is present

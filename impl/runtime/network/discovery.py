@@ -6,7 +6,8 @@ from contextlib import closing
 from dataclasses import dataclass
 
 from ionian.impl.runtime.errors import NotApplied
-from ionian.impl.runtime.network.endpoints import TLS, Endpoints
+from ionian.impl.runtime.network.certificates import TLS
+from ionian.impl.runtime.network.endpoints import Endpoints
 from ionian.impl.runtime.network.frames import Description, Greeting
 from ionian.impl.runtime.roster import LEVEL, Roster
 

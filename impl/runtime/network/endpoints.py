@@ -7,8 +7,7 @@ import ipaddress
 import re
 import ssl
 
-from ionian.impl.runtime.network.certificates import TLS as TLS  # noqa: PLC0414  # its former place
-from ionian.impl.runtime.network.certificates import Certificates
+from ionian.impl.runtime.network.certificates import TLS, Certificates
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.system.present import system
 from ionian.impl.runtime.system.sockets import Accepted

@@ -1,6 +1,8 @@
 """All names of earlier releases that have changed. Every layer may import this folder.
 
 - `modules.py`: the present name of each module, and of each name that has left its module.
+- `dissolved.py`: the same for modules that have no single successor.
+- `lookup.py`: finds a former name in these tables when a program asks a module for it.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.
 - `hidden.py`: refuses an alias if the user has such a module, but Python does not find it.
 - `lemmas.py`: renamed lemmas and variables, as commands and files give them.

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from functools import partial
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import spec_from_file_location
@@ -13,7 +12,8 @@ from types import ModuleType
 
 from ionian.folders import FOLDERS, Folders, is_ionians, source_of
 from ionian.former.names.hidden import refuse_if_hiding
-from ionian.former.names.modules import RENAMED, SPLIT, present_module
+from ionian.former.names.lookup import add_former_names, has_former_names, stand_in
+from ionian.former.names.modules import RENAMED, present_module, remains_of
 
 _AT_STARTUP = "IonianAtStartup"
 """The finder in `ionian.pth`, which `setup.py` writes. It stands in until `ionian` is imported."""
@@ -48,14 +48,24 @@ class FormerNames:
         elif _is_left_to_user(name, path):
             return None
         present = present_module(name)
-        if present == name and name not in RENAMED and name not in SPLIT:
+        is_dissolved = remains_of(present) is not None and not _is_exported(present)
+        if present == name and not is_dissolved and not has_former_names(name):
             return None
-        if (file := source_of(present)) is None:
+        file = source_of(present)
+        if file is None and not is_dissolved:
             return None
         if not name.startswith("ionian."):
             refuse_if_hiding(name)
+        if file is None:
+            return ModuleSpec(name, _Dissolved(name, ""), is_package=True)
         loader = _WithFormerNames if present == name else _Alias
         return spec_from_file_location(name, file, loader=loader(name, str(file)))
+
+
+def _is_exported(module: str) -> bool:
+    """Whether the package exported a function of this name. `_Alias` enters such a module."""
+    package, _, name = module.rpartition(".")
+    return name in RENAMED.get(package, ())
 
 
 def _is_ionians(module: ModuleType | None) -> bool:
@@ -105,6 +115,9 @@ class _Alias(SourceFileLoader):
             inner = sys.modules.get(f"{present.__name__}.{name}")
             if inner is not None and inner is not value:
                 sys.modules.setdefault(f"{self.name}.{name}", inner)
+        for name in RENAMED.get(present.__name__, ()):
+            if remains_of(dissolved := f"{present.__name__}.{name}"):
+                sys.modules.setdefault(f"{self.name}.{name}", stand_in(dissolved))
 
 
 class _WithFormerNames(SourceFileLoader):
@@ -112,22 +125,11 @@ class _WithFormerNames(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
-        if hasattr(module, "__all__"):
-            module.__all__.extend(RENAMED.get(self.name, ()))
-        vars(module)["__getattr__"] = partial(_former_value, module)
+        add_former_names(module)
 
 
-def _former_value(module: ModuleType, name: str) -> object:
-    renamed = RENAMED.get(module.__name__, {})
-    if name in renamed:
-        home, _, attribute = renamed[name].partition(":")
-        owner = import_module(home) if home else module
-        return getattr(owner, attribute) if attribute else owner
-    parts = (vars(import_module(part)) for part in SPLIT.get(module.__name__, ()))
-    if name == "__all__":
-        return [key for names in (*parts, renamed, vars(module)) for key in names if key[0] != "_"]
-    if name.isidentifier() and name[:2] != "__" and not source_of(f"{module.__name__}.{name}"):
-        for part in parts:
-            if name in part:
-                return part[name]
-    raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
+class _Dissolved(SourceFileLoader):
+    """Loads no file, and gives the same stand-in under each name of a dissolved module."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[self.name] = stand_in(present_module(self.name))

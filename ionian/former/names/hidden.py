@@ -12,7 +12,8 @@ from os.path import isdir, isfile
 from pathlib import Path
 from traceback import walk_stack
 
-from ionian.folders import is_ionians, source_of
+from ionian.folders import is_ionians
+from ionian.former.names.lookup import is_importable
 from ionian.former.names.modules import present_module
 
 
@@ -45,5 +46,5 @@ def _meanings(name: str, root: Path) -> Iterator[str]:
     folder = root.joinpath(*name.split("."))
     for file in sorted(folder.glob("*")) if isdir(folder) else ():
         inner = f"{name}.{file.stem}"
-        if file.stem.isidentifier() and file.stem[0] != "_" and source_of(present_module(inner)):
+        if file.stem.isidentifier() and file.stem[0] != "_" and is_importable(inner):
             yield inner

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from ionian.former.names.dissolved import DISSOLVED
+
 
 def _into(former: str, present: str, modules: str) -> dict[str, str]:
     """These modules have moved to another package. A dot before its name means a subpackage."""
@@ -10,11 +12,14 @@ def _into(former: str, present: str, modules: str) -> dict[str, str]:
 
 
 def _from(module: str, names: str) -> dict[str, str]:
-    return {name: f"{module}:{name}" for name in names.split()}
+    """These names are in that module now. One that has changed is written `former=present`."""
+    pairs = (name.partition("=") for name in names.split())
+    return {former: f"{module}:{present or former}" for former, _, present in pairs}
 
 
 _NATIVE = "model_check.explore.native"
 _BEHAVIOUR, _SHARED = "model_check.behaviour", "model_check.shared"
+_LANGUAGE, _SYMBOLIC = "ionian.spec.language", "ionian.model_check.symbolic"
 
 MOVED = {
     **_into("spec", ".abstract", "consensus consensus_log replicated_log voting"),
@@ -24,7 +29,9 @@ MOVED = {
     "spec.former_names": "former.names.lemmas",
     **_into("impl.simulation", "impl.host", "events host multi_paxos_host paxos_host raft_host"),
     # The engines
-    **_into("model_check", "former", "linearizability native"),
+    "model_check.native": "former.native",
+    "model_check.prove.redefined": "model_check.shared.verdicts.redefined",
+    "model_check.prove.templates": "model_check.infer.candidates.templates",
     "model_check.prove.houdini": "former.suggestion",
     _BEHAVIOUR: _SHARED,
     **_into(_BEHAVIOUR, f"{_SHARED}.explaining", "deadlock explain lanes refusal rule_notes"),
@@ -85,6 +92,66 @@ MOVED = {
     **_into("conformance", ".judges", "checker describe reads search views violation"),
     **_into("conformance", ".scenarios", "chaos cluster duties limits quorums runs schedules"),
     **_into("conformance", ".scenarios", "situations"),
+    # The inner modules of the preview
+    "conformance.following": "conformance.judges.checker",
+    "conformance.multi_paxos.runs": "conformance.multi_paxos.scenarios",
+    "conformance.outcome": "conformance.scenarios.outcome",
+    "conformance.paxos.runs": "conformance.paxos.scenarios",
+    "conformance.raft.runs": "conformance.raft.scenarios",
+    "conformance.report": "report.conformance",
+    "impl.latency.bounds": "impl.latency.minimum",
+    "impl.latency.report": "report.latency",
+    **_into("model_check", "model_check.shared.running", "evaluation itf trace"),
+    "model_check.cache_folder": "model_check.shared.process.cache_folder",
+    **_into("model_check.cli", "cli", "bmc breaking check export files induct latency listing"),
+    **_into("model_check.cli", "cli", "main prove refine refine_impl replay run_cluster simulate"),
+    **_into("model_check.cli", "cli", "trace"),
+    "model_check.cli.graph": "former.graph",
+    "model_check.cli.specs": "model_check.shared.loading.specs",
+    "model_check.dead": "model_check.explore.reduction.dead_messages",
+    "model_check.explain": "model_check.shared.explaining.explain",
+    **_into("model_check.linearizability", "model_check.histories", "checker edn models needs"),
+    **_into("model_check.linearizability", "model_check.histories", "search"),
+    "model_check.linearizability.report": "report.histories",
+    **_into("model_check.native", "model_check.explore.native.compiling", "kernel walk_kernel"),
+    **_into("model_check.native", "model_check.explore.native.generating", "actions codegen"),
+    **_into("model_check.native", "model_check.explore.native.generating", "expressions layout"),
+    **_into("model_check.native", "model_check.explore.native.generating", "symmetry values"),
+    "model_check.native.forgetting": "model_check.explore.native.generating.dead_messages",
+    "model_check.native.formulas": "model_check.explore.native.generating.rewrites",
+    "model_check.native.mapping": "model_check.explore.native.generating.refinement",
+    "model_check.native.walker": "model_check.explore.native.searching.random_walks",
+    "model_check.native.writer": "model_check.explore.native.generating.emitter",
+    "model_check.possibilities": "model_check.explore.reduction.abstract_run",
+    "model_check.pytest_helper": "report.testing",
+    "model_check.refine": "model_check.explore.refine",
+    **_into("model_check.smt", "model_check.bounded", "bmc circuit induction"),
+    "model_check.smt.arbitrary": "model_check.bounded.arbitrary_state",
+    "model_check.smt.finite_refinement": "model_check.bounded.refinement",
+    "model_check.smt.finite_steps": "model_check.bounded.steps",
+    "model_check.smt.precedence": "model_check.bounded.symmetry_breaking",
+    **_into("model_check.smt.unbounded", "model_check.prove", "comparisons formulas ledger"),
+    **_into("model_check.smt.unbounded", "model_check.prove", "obligations refinement steps"),
+    **_into("model_check.smt.unbounded", "model_check.prove", "values"),
+    "model_check.smt.unbounded.frames": "model_check.prove.environment",
+    "model_check.smt.unbounded.small_clusters": "model_check.prove.finite_models",
+    "model_check.smt.unbounded.templates": "model_check.infer.candidates.templates",
+    "model_check.smt.unbounded.universe": "model_check.prove.sorts",
+    "model_check.smt.unbounded.workers": "model_check.prove.processes",
+    "model_check.validation.etcd_elections": "model_check.traces.etcd.elections",
+    "model_check.validation.etcd_members": "model_check.traces.etcd.members",
+    "model_check.validation.etcd_presets": "model_check.traces.etcd.initial_state",
+    "model_check.validation.etcd_replication": "model_check.traces.etcd.replication",
+    "model_check.validation.etcd_restarts": "model_check.traces.etcd.restarts",
+    "model_check.validation.etcd_starts": "model_check.traces.etcd.starts",
+    "model_check.validation.etcd_ways": "model_check.traces.etcd.explanations",
+    "model_check.validation.ionian_lines": "model_check.traces.ionian.lines",
+    "model_check.validation.ionian_restart": "model_check.traces.ionian.restarts",
+    "model_check.validation.run": "model_check.shared.given_steps.run",
+    "model_check.validation.trace_check": "model_check.traces.validate",
+    "model_check.validation.trace_report": "report.traces",
+    "model_check.walks": "model_check.explore.random_walks",
+    "spec.etcd_replication": "spec.raft_family.etcd_raft.replication",
 }
 """Both names are without `ionian.`. The modules of a package move with it."""
 
@@ -105,23 +172,56 @@ SPLIT = {
         f"ionian.{_NATIVE}.choice",
     ),
     f"ionian.{_NATIVE}.searching.explorer": (f"ionian.{_NATIVE}.choice",),
+    f"{_SYMBOLIC}.shapes": (f"{_SYMBOLIC}.shapes.objects", f"{_SYMBOLIC}.shapes.kinds"),
+    f"{_LANGUAGE}.protocol": (
+        f"{_LANGUAGE}.decorators",
+        f"{_LANGUAGE}.sizing",
+        f"{_LANGUAGE}.states",
+    ),
+    f"{_LANGUAGE}.values": (
+        f"{_LANGUAGE}.values.records",
+        f"{_LANGUAGE}.values.sorts",
+        f"{_LANGUAGE}.values.containers",
+        f"{_LANGUAGE}.values.functions",
+    ),
 }
 """The modules that have taken over some names of a present one."""
 
 RENAMED = {
+    "ionian.conformance.against.refactor": _from(
+        "ionian.conformance.against.ladder", "PROOF_NODES"
+    ),
+    "ionian.conformance.judges.driven": {"Cluster": ":DrivenCluster"},
     "ionian.conformance.multi_paxos": {"Cluster": ":MultiPaxosCluster"},
+    "ionian.conformance.multi_paxos.checker": _from(
+        "ionian.conformance.multi_paxos.mapping", "vote=proposal"
+    ),
     "ionian.conformance.multi_paxos.cluster": {"Cluster": ":MultiPaxosCluster"},
     "ionian.conformance.own_raft": {"Cluster": ":OwnRaftCluster"},
     "ionian.conformance.own_raft.cluster": {"Cluster": ":OwnRaftCluster"},
+    "ionian.conformance.own_raft.host": _from("ionian.conformance.own_raft.values", "OTHER"),
     "ionian.conformance.paxos": {"Cluster": ":PaxosCluster"},
+    "ionian.conformance.paxos.checker": _from(
+        "ionian.conformance.paxos.mapping", "SpecMessage said=translate"
+    ),
     "ionian.conformance.paxos.cluster": {"Cluster": ":PaxosCluster"},
     "ionian.conformance.raft": {"Cluster": ":RaftCluster"},
+    "ionian.conformance.raft.checker": {"Followed": ":TrackedNode"},
     "ionian.conformance.raft.cluster": {"Cluster": ":RaftCluster"},
+    "ionian.conformance.raft.mapping": {"look": ":view_of", "Server": ":NodeState"},
+    "ionian.conformance.raft.rules.members": _from(
+        "ionian.impl.progress_judge.promise", "is_quorum=decides"
+    ),
+    "ionian.conformance.raft.steps": {"Guide": ":RaftSearch", "Happening": ":NodeEvent"},
     "ionian.conformance.scenarios.cluster": {"Cluster": ":ScriptedCluster"},
     "ionian.conformance.scenarios.runs": {"BY_HAND": ":SCRIPTED"},
     "ionian.former.suggestion": {
         **_from("ionian.model_check.infer.candidates.houdini", "Houdini"),
         **_from("ionian.model_check.infer.candidates.sifting", "explore with_templates"),
+    },
+    "ionian.generate.lemma_pages": {
+        "HERE": ":FOLDER",
+        "formula": "ionian.shipped_proofs.catalogue:formula",
     },
     "ionian.impl.latency": {
         **_from("ionian.former.latency", "Figure LatencyError Settings Study Topology parse"),
@@ -129,18 +229,72 @@ RENAMED = {
         **_from("ionian.former.latency", "shipped to_json"),
         "study": "ionian.impl.latency.study",
     },
-    "ionian.impl.simulation.cluster": {"Cluster": ":SimulatedCluster"},
+    "ionian.impl.runtime.replica.commands": _from(
+        "ionian.impl.runtime.machine.entries", "MAX_COMMAND"
+    ),
+    "ionian.impl.runtime.replica.compaction": {"Compaction": ":SnapshotMachine"},
+    "ionian.impl.simulation.cluster": {
+        "Cluster": ":SimulatedCluster",
+        "RandomSource": "ionian.impl.paxos:RandomSource",
+    },
     "ionian.model_check": _from(
         "ionian", "Result Simulation Trace assert_holds check simulate state_graph"
     ),
+    "ionian.model_check.bounded.values": _from("ionian.model_check.bounded.algebra", "Algebra"),
+    "ionian.model_check.explore.check": _from("ionian.model_check.explore.plan", "ENGINES"),
+    "ionian.model_check.explore.liveness.check": _from(
+        "ionian.model_check.explore.liveness.wanted", "wanted"
+    ),
+    f"ionian.{_NATIVE}.compiling.lowering": _from(
+        f"ionian.{_NATIVE}.compiling.instructions", "text_of"
+    ),
     f"ionian.{_SHARED}.explaining.explain": _from("ionian.spec.language.errors", "shown_place"),
+    f"{_SYMBOLIC}.code.rewriting": _from(f"{_SYMBOLIC}.code.syntax", "HOOKS"),
+    f"{_SYMBOLIC}.paths.path": _from(f"{_SYMBOLIC}.paths.scripts", "Decision MOST_DECISIONS"),
+    "ionian.model_check.tla.expressions": _from(
+        "ionian.model_check.tla.layout", "comprehension=set_of set_of"
+    ),
     "ionian.model_check.traces.file": {
         **_from(f"ionian.{_SHARED}.inputs.file", "LONGEST_FILE STANDARD_INPUT readable"),
         "TraceFile": f"ionian.{_SHARED}.inputs.file:InputFile",
     },
+    "ionian.proofs.code.paxos.obligations": {
+        **_from("ionian.proofs.code.paxos.scene", "OF_REPLIES on_disk"),
+        "STRANGER": f"{_SYMBOLIC}.shapes.ids:_STRANGER",
+    },
+    "ionian.proofs.code.raft.judge": {"Shared": "ionian.proofs.code.raft.ownership:_Shared"},
+    "ionian.proofs.code.raft.obligations": {"STRANGER": f"{_SYMBOLIC}.shapes.ids:_STRANGER"},
+    "ionian.serve.ports.rpc": {"OVERHEAD_BYTES": "ionian.serve.ports.room:_OVERHEAD_BYTES"},
+    "ionian.serve.services.cluster": {"Cluster": ":ClusterService"},
+    "ionian.serve.start.identity": {"FILE": "ionian.serve.start.flags:IDENTITY_FILE"},
     "ionian.shipped_proofs": _from("ionian.shipped_proofs.progress", "SHIPPED find_progress"),
+    f"{_LANGUAGE}.checks": {"where_turns_meet": ":order_dependent"},
+    "ionian.spec.raft_family.etcd_raft": _from(
+        "ionian.spec.raft_family.etcd_raft.protocol", "EtcdRaft"
+    ),
 }
-"""The former names in a present module. Each is now `module:name`, or `:name` in the same one."""
+"""The former names in a present module. Each is now `module:name`, or `:name` in the same one.
+
+A module that is listed here or in `SPLIT` is loaded from its source. So list none of `impl/raft`,
+which may be compiled.
+"""
+
+IN_IONIAN = {"main": "ionian.__main__", "check_packages": "ionian.former"}
+"""The former names in `ionian` itself. The script of an earlier `pip install -e` calls `main`."""
+
+CALLABLE = {"ionian.impl.latency.study": "run_study"}
+"""Modules that have the former name of one of their functions. A call goes to that function."""
+
+
+def remains_of(module: str) -> dict[str, str] | None:
+    """The names of a dissolved module, in the form of `RENAMED`. None for any other module."""
+    homes = DISSOLVED.get(module.removeprefix("ionian."))
+    if homes is None:
+        return None
+    names: dict[str, str] = {}
+    for home, words in homes.items():
+        names |= _from(f"ionian.{home}", words)
+    return names
 
 
 def _below_present_parent(former: str) -> str:

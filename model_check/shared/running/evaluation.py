@@ -34,7 +34,9 @@ from ionian.spec.language import (
     ir,
 )
 from ionian.spec.language.edge.running import UNDEFINED
-from ionian.spec.language.protocol import kind_names, with_variables_of, within_scope
+from ionian.spec.language.protocol import with_variables_of
+from ionian.spec.language.sizing import kind_names
+from ionian.spec.language.states import within_scope
 from ionian.spec.language.types import (
     BoolType,
     EnumType,

@@ -34,7 +34,7 @@ from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.errors import HistoryOverflow
 from ionian.spec.language.live.reading import reading_of
 from ionian.spec.language.local_names import names_set_by
-from ionian.spec.language.protocol import Overgrown
+from ionian.spec.language.states import Overgrown
 
 
 def unread_history(

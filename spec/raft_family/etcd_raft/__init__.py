@@ -54,14 +54,3 @@ The modules:
 - The invariants about logs repeat those of `spec/raft.py`, because a property of the language
   belongs to one protocol.
 """
-
-from importlib import import_module
-
-__all__ = ["EtcdRaft"]
-
-
-def __getattr__(name: str) -> object:
-    """The spec is parsed only when somebody asks for it."""
-    if name not in __all__:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(import_module("ionian.spec.raft_family.etcd_raft.protocol"), name)

@@ -20,7 +20,7 @@ from spec_families import family_of, text_of
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import Protocol, SpecError, ir
 from ionian.spec.language.context import Context, activate
-from ionian.spec.language.protocol import sort_option
+from ionian.spec.language.sizing import sort_option
 from ionian.spec.language.values import ChannelSlot
 from ionian.spec.quorums import majorities
 

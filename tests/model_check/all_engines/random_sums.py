@@ -28,7 +28,7 @@ from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.spec.language import NotEnabled, SpecError, State
 from ionian.spec.language.edge.running import UNDEFINED
 from ionian.spec.language.errors import HistoryOverflow, LeavesScope
-from ionian.spec.language.protocol import Overgrown
+from ionian.spec.language.states import Overgrown
 from tests.spec_files import load
 
 SPEC = """

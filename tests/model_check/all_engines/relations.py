@@ -31,7 +31,7 @@ from ionian.report.counterexample import print_trace
 from ionian.report.printing import console
 from ionian.spec.language import IonianError, Scope, ir
 from ionian.spec.language.errors import InternalError
-from ionian.spec.language.protocol import sort_option
+from ionian.spec.language.sizing import sort_option
 from tests.spec_files import load
 
 _FUTURE = "from __future__ import annotations\n"

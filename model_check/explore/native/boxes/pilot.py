@@ -16,7 +16,7 @@ from ionian.model_check.explore.native.boxes.sweep import Sweep
 from ionian.model_check.explore.native.boxes.worker import Looseness
 from ionian.model_check.explore.reduction.locality import NotLocal
 from ionian.spec.language import IonianError, Protocol, Scope
-from ionian.spec.language.protocol import kind_names
+from ionian.spec.language.sizing import kind_names
 
 _ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
 """A trial begins no round after the first number, and the pilot gives up at the second."""

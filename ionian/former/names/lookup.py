@@ -1,0 +1,68 @@
+"""Gives modules their former names. The present home of a name is imported only on request."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cache, partial
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+from ionian.folders import source_of
+from ionian.former.names.modules import CALLABLE, RENAMED, SPLIT, present_module, remains_of
+
+
+def is_importable(name: str) -> bool:
+    """Whether Ionian has a module of this present or former name."""
+    present = present_module(name)
+    return source_of(present) is not None or remains_of(present) is not None
+
+
+def has_former_names(name: str) -> bool:
+    """Whether a present module needs `add_former_names`."""
+    return name in RENAMED or name in SPLIT or name in CALLABLE
+
+
+def add_former_names(module: ModuleType) -> None:
+    """Let a present module give the names that it has lost."""
+    name = module.__name__
+    renamed = RENAMED.get(name, {})
+    if hasattr(module, "__all__"):
+        module.__all__.extend(renamed)
+    vars(module)["__getattr__"] = partial(_former_value, module, renamed, SPLIT.get(name, ()))
+    if name in CALLABLE:
+        module.__class__ = _CallableModule
+
+
+@cache
+def stand_in(name: str) -> ModuleType:
+    """What an import of a dissolved module gives. Its classes are the present ones."""
+    renamed = remains_of(name) or {}
+    homes = [renamed.pop("*").removesuffix(":*")] if "*" in renamed else []
+    module = ModuleType(name)
+    module.__spec__ = ModuleSpec(name, None, is_package=True)
+    module.__path__ = []  # Python looks for former modules only below a package
+    vars(module)["__getattr__"] = partial(_former_value, module, renamed, homes)
+    return module
+
+
+class _CallableModule(ModuleType):
+    def __call__(self, *arguments: object, **options: object) -> object:
+        return getattr(self, CALLABLE[self.__name__])(*arguments, **options)
+
+
+def _former_value(
+    module: ModuleType, renamed: Mapping[str, str], homes: Sequence[str], name: str
+) -> object:
+    if name in renamed:
+        home, _, attribute = renamed[name].partition(":")
+        owner = import_module(home) if home else module
+        return getattr(owner, attribute) if attribute else owner
+    parts = (vars(import_module(part)) for part in homes)
+    if name == "__all__":
+        return [key for names in (*parts, renamed, vars(module)) for key in names if key[0] != "_"]
+    if name.isidentifier() and name[:2] != "__" and not is_importable(f"{module.__name__}.{name}"):
+        for part in parts:
+            if name in part:
+                return part[name]
+    raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")

@@ -1,0 +1,65 @@
+"""Every module of every release imports, and gives its names.
+
+If a name has moved, add an alias in `ionian/former/names/`. If an inner name has no successor,
+write `-` before it in `imports.txt`.
+"""
+
+from dataclasses import replace
+from importlib import import_module
+
+import pytest
+
+from ionian.folders import source_of
+from ionian.former.names.modules import present_module
+from tests.released import imports
+from tests.released.imports import GONE
+from tests.released.test_modules import python
+
+pytestmark = pytest.mark.slow  # the list has inner names of the cores
+
+NEEDS_RAY = "model_check.explore.parts.on_ray"
+
+
+def has(module, name):
+    if module == NEEDS_RAY:
+        return name in imports.defined_names(source_of(present_module(module)))
+    return hasattr(import_module(module), name)
+
+
+def test_every_module_imports_and_has_its_names():
+    modules = imports.read()
+    for module in sorted(modules.keys() - {NEEDS_RAY}):
+        import_module(module)
+    wrong = [
+        f"{module} {name}"
+        for module, names in modules.items()
+        for name in sorted(names)
+        # A name that is gone must not come back for another job.
+        if has(module, name.removeprefix(GONE)) == name.startswith(GONE)
+    ]
+    assert wrong == []
+
+
+def test_a_dissolved_module_exists_once_and_has_the_present_classes():
+    from conformance import departure
+    from ionian.conformance.judges import violation
+
+    assert departure is import_module("conformance.departure")
+    assert departure.Departure is violation.RefinementViolation
+    assert departure.Difference is violation.Difference
+
+
+def test_a_dissolved_module_does_not_replace_the_function_of_its_name():
+    program = (
+        "from model_check.check import check as inner",
+        "from model_check import check",
+        "print(check is inner)",
+    )
+    assert python("-c", "\n".join(program)) == "True\n"
+
+
+def test_the_number_of_guided_runs_is_accepted_and_has_no_effect():
+    from conformance.raft.scenarios import RUNS
+
+    guided = replace(RUNS, guided_runs=60)
+    assert len([*guided.plan(5, 3)]) == len([*RUNS.plan(5, 3)])
