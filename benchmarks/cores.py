@@ -154,7 +154,6 @@ class Rates:
 
     one_by_one: list[float]
     batches: list[float]
-    alone: list[float]
 
 
 def rates(core: Core, scale: int, repeats: int) -> Rates:
@@ -162,7 +161,6 @@ def rates(core: Core, scale: int, repeats: int) -> Rates:
     return Rates(
         [rate(core, 60_000 // scale, 1) for _ in range(repeats)],
         [rate(core, 1_280_000 // scale, BATCH) for _ in range(repeats)],
-        [rate(core, 20_000 // scale, 1, alone=True) for _ in range(repeats)],
     )
 
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -29,15 +28,10 @@ PEER_SECONDS = 150
 
 @dataclass(frozen=True)
 class Space:
-    """The states of a protocol at a scope.
-
-    They are explored `repeats` times with each number of workers.
-    """
+    """The states of a protocol at a scope."""
 
     spec: str
     sizes: Mapping[str, int]
-    repeats: int = 1
-    workers: tuple[int, ...] = (1, 2)
 
     @property
     def name(self) -> str:
@@ -56,58 +50,36 @@ class Space:
 
 @dataclass(frozen=True)
 class Exploration:
-    """One explorer on one space.
-
-    `seconds` has one figure for each repetition. `memory` is in bytes, as the explorer reports it.
-    """
+    """One explorer on one space. `memory` is in bytes, as the explorer reports it."""
 
     explorer: str
     space: Space
     workers: int
     states: int
     depth: int
-    seconds: tuple[float, ...]
+    seconds: float
     memory: int | None = None
 
     @property
-    def median(self) -> float:
-        """The median of the seconds."""
-        return statistics.median(self.seconds)
-
-    @property
     def rate(self) -> float:
-        """Distinct states a second, by the median time. A time below 1 ms counts as 1 ms."""
-        return self.states / max(self.median, 0.001)
+        """Distinct states a second. A time below 1 ms counts as 1 ms."""
+        return self.states / max(self.seconds, 0.001)
 
 
 def explore(space: Space) -> list[Exploration]:
-    """Explore a space with Ionian.
-
-    The counts must always be the same, and every property must hold.
-    """
+    """Explore a space with Ionian, with one worker and with two. Every property must hold."""
     plain = ("--no-symmetry", "--no-eager", "--no-diagrams")
-    command = ("check", space.spec, *space.scope, *plain)
     found = []
-    for workers in space.workers:
-        # The first run compiles the program. The others take it from the cache.
-        done = [
-            ionian(*command, "--workers", str(workers), IONIAN_PROGRAM="optimized")[1]
-            for _ in range(space.repeats + 1)
-        ][1:]
-        counts = {(d["verdict"], d["distinct_states"], d["depth"]) for d in done}
-        if len(counts) != 1 or done[0]["verdict"] != "holds":
-            raise BenchmarkError(f"{space.name}: expected one result of all runs, got {counts}")
-        seconds, memory = tuple(d["seconds"] for d in done), max(d["memory"] for d in done)
+    for workers in (1, 2):
+        command = ("check", space.spec, *space.scope, *plain, "--workers", str(workers))
+        # The first run compiles the program. The second takes it from the cache.
+        ionian(*command, IONIAN_PROGRAM="optimized")
+        _, done = ionian(*command, IONIAN_PROGRAM="optimized")
+        if done["verdict"] != "holds":
+            raise BenchmarkError(f"{space.name}: the verdict is {done['verdict']}")
+        counts = done["distinct_states"], done["depth"]
         found.append(
-            Exploration(
-                "Ionian",
-                space,
-                workers,
-                done[0]["distinct_states"],
-                done[0]["depth"],
-                seconds,
-                memory,
-            )
+            Exploration("Ionian", space, workers, *counts, done["seconds"], done["memory"])
         )
     return found
 
@@ -154,20 +126,15 @@ def spin(space: Space) -> list[Exploration]:
             )
             # Enough slots for all states (185,369 and some 8 million), without unused memory.
             slots = "-w20" if space.sizes["ballot"] < 4 else "-w24"
-            outputs = [
-                call(["./pan", slots], folder=folder, limit=PEER_SECONDS)
-                for _ in range(space.repeats)
-            ]
-            if int(_read(r"errors: (\d+)", outputs[0])):
+            output = call(["./pan", slots], folder=folder, limit=PEER_SECONDS)
+            if int(_read(r"errors: (\d+)", output)):
                 raise BenchmarkError(f"Spin, {name}: {space.name}: Spin finds an error")
-            seconds = tuple(
-                float(_read(r"elapsed time ([\d.e+-]+) seconds", output)) for output in outputs
-            )
+            seconds = float(_read(r"elapsed time ([\d.e+-]+) seconds", output))
             states, depth = (
-                int(_read(r"(\d+) states, stored", outputs[0])),
-                int(_read(r"depth reached (\d+)", outputs[0])),
+                int(_read(r"(\d+) states, stored", output)),
+                int(_read(r"depth reached (\d+)", output)),
             )
-            memory = int(float(_read(r"([\d.]+)\s+total actual memory", outputs[0])) * 1e6)
+            memory = int(float(_read(r"([\d.]+)\s+total actual memory", output)) * 1e6)
             found.append(Exploration(f"Spin, {name}", space, 1, states, depth, seconds, memory))
     return found
 
@@ -226,7 +193,7 @@ def tlc(space: Space, properties: bool) -> list[Exploration]:
             2,
             states,
             depth,
-            (seconds,),
+            seconds,
         )
     ]
 

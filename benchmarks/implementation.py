@@ -3,8 +3,6 @@
 `--write` updates docs/performance.md.
 
 `cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler.
-PySyncObj takes part if it is installed: three processes that talk over TCP. Its rate is only
-printed, and does not show which library is faster, because the cores have no network.
 """
 
 from __future__ import annotations
@@ -14,7 +12,7 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from benchmarks import compiled, cores, histories, pysyncobj_peer
+from benchmarks import compiled, cores, histories
 from benchmarks.cores import MULTI_PAXOS, RAFT, Core, Rates
 from benchmarks.histories import Checked
 from benchmarks.page import PERFORMANCE, Figures, Row, print_targets, publish, table, target
@@ -44,32 +42,21 @@ class Found(Figures):
 
     rates: dict[str, Rates] = field(default_factory=dict)
     lengths: dict[str, list[float]] = field(default_factory=dict)
-    memory: dict[str, tuple[float, float]] = field(default_factory=dict)
-    peer: dict[int, float] = field(default_factory=dict)
     histories: list[Checked] = field(default_factory=list)
 
 
-def measure(scale: int, repeats: int, seconds: float) -> Found:
+def measure(scale: int, repeats: int) -> Found:
     """Measure everything; `scale` divides the number of entries."""
     found = Found()
 
     def core(of: Core) -> None:
         found.rates[of.name] = cores.rates(of, scale, repeats)
         found.lengths[of.name] = cores.cost_by_length(of, 4_000 // scale)
-        found.memory[of.name] = (
-            cores.bytes_per_entry(of, 64_000 // scale),
-            cores.bytes_per_follower(of),
-        )
 
     def compiled_core() -> None:
         with tempfile.TemporaryDirectory() as folder:
             compiled.build(Path(folder))
             found.rates["Raft, compiled"] = compiled.rates(Path(folder), scale, repeats)
-
-    def peer() -> None:
-        found.peer = {
-            window: pysyncobj_peer.rate(window, seconds) for window in pysyncobj_peer.WINDOWS
-        }
 
     def simulated() -> None:
         for keys, faults in ((10, False), (10, True), (1, False), (1, True)):
@@ -78,7 +65,6 @@ def measure(scale: int, repeats: int, seconds: float) -> Found:
     found.attempt("the Raft core", lambda: core(RAFT))
     found.attempt("the Multi-Paxos core", lambda: core(MULTI_PAXOS))
     found.attempt("the compiled core", compiled_core, compiled.missing())
-    found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
     found.attempt("simulated histories", simulated)
     return found
 
@@ -107,34 +93,6 @@ def targets(found: Found) -> list[Row]:
     return rows + target("Histories: each has the known verdict in under 2 s", measured)
 
 
-def details(found: Found) -> str:
-    """All figures, for whoever measures."""
-    best = [
-        (name, *(f"{max(rates):,.0f}" for rates in (r.one_by_one, r.batches, r.alone)))
-        for name, r in found.rates.items()
-    ]
-    lengths = [(name, *(f"{us:.1f}" for us in costs)) for name, costs in found.lengths.items()]
-    memory = [
-        (name, f"{entry:.0f}", f"{follower:.0f}")
-        for name, (entry, follower) in found.memory.items()
-    ]
-    checked = [
-        (j.kind, str(j.histories), f"{j.operations:,}", j.verdicts, f"{j.slowest:.3f}")
-        for j in found.histories
-    ]
-    tables = [
-        table(["entries/s", "one by one", "batches of 64", "alone"], best),
-        table(["microseconds for an entry", *(f"{n:,} entries" for n in cores.LENGTHS)], lengths),
-        table(["bytes", "an entry", "a follower"], memory),
-        table(
-            ["PySyncObj, outstanding", "commands/s"],
-            [(f"{window:,}", f"{rate:,.0f}") for window, rate in found.peer.items()],
-        ),
-        table(["histories", "how many", "operations, at most", "verdicts", "slowest s"], checked),
-    ]
-    return "\n\n".join(tables)
-
-
 def render(found: Found, repeats: int) -> str:
     """The section of the page."""
     rates = [
@@ -159,9 +117,8 @@ def render(found: Found, repeats: int) -> str:
 
 
 def _page(quick: bool) -> tuple[str, bool]:
-    scale, repeats, seconds = (100, 1, 0.5) if quick else (1, 3, 3.0)
-    found = measure(scale, repeats, seconds)
-    print(details(found), end="\n\n")
+    scale, repeats = (100, 1) if quick else (1, 3)
+    found = measure(scale, repeats)
     print_targets(targets(found))
     return render(found, repeats), found.failed
 

@@ -2,8 +2,7 @@
 
 Measures commands a second at the leader.
 
-The leader keeps a number of commands outstanding. With one outstanding command, it sends each at
-once. With many, it sends them in batches. Each is the faster setting for its case.
+The leader keeps a number of commands outstanding. It sends each at once, or in batches.
 """
 
 from __future__ import annotations
@@ -17,7 +16,6 @@ from importlib import metadata, util
 
 from benchmarks.page import BenchmarkError
 
-WINDOWS = (1, 1024)
 _LONGEST = 60
 
 
@@ -33,7 +31,7 @@ def version() -> str:
     return "not found" if missing() else metadata.version("pysyncobj")
 
 
-def rate(window: int, seconds: float, batches: bool = True) -> float:
+def rate(window: int, seconds: float, batches: bool) -> float:
     """Commands a second of wall time.
 
     `window` is the number of outstanding commands; the measurement takes `seconds`.
@@ -66,7 +64,7 @@ def _serve(window: int, seconds: float, batches: bool, ports: list[int], own: in
                 others,
                 SyncObjConf(
                     autoTick=False,
-                    appendEntriesUseBatch=batches and window > 1,
+                    appendEntriesUseBatch=batches,
                     connectionRetryTime=0.1,
                 ),
             )

@@ -19,8 +19,8 @@ COUNTS = {1: (73, 8), 2: (3_921, 16)}
 
 @pytest.mark.slow
 def test_a_small_run_finds_the_known_counts():
-    found = explorers.explore(replace(QUICK[1], repeats=2))
-    assert [(e.workers, len(e.seconds)) for e in found] == [(1, 2), (2, 2)]
+    found = explorers.explore(QUICK[1])
+    assert [e.workers for e in found] == [1, 2]
     assert {(e.states, e.depth) for e in found} == {COUNTS[2]}
 
 
@@ -35,7 +35,7 @@ def test_a_run_that_fails_is_told_in_one_line():
 @pytest.mark.skipif(bool(explorers.spin_missing()), reason="needs apt-get install spin gcc")
 @pytest.mark.parametrize("space", QUICK, ids=lambda space: str(space.sizes["ballot"]))
 def test_spin_explores_the_same_space(space):
-    found = explorers.spin(replace(space, repeats=1))
+    found = explorers.spin(space)
     assert {e.explorer for e in found} == {"Spin, breadth-first", "Spin, depth-first"}
     assert {(e.states, e.depth) for e in found} == {COUNTS[space.sizes["ballot"]]}
 
@@ -50,7 +50,7 @@ def test_tlc_explores_the_same_space():
 
 
 def test_explorers_that_disagree_give_no_table():
-    ours = Exploration("Ionian", benchmark.paxos(4), 1, 8_220_065, 32, (6.0,))
+    ours = Exploration("Ionian", benchmark.paxos(4), 1, 8_220_065, 32, 6.0)
     found = [ours, replace(ours, explorer="Spin, breadth-first")]
     explorers.agree(found)
     with pytest.raises(BenchmarkError, match="disagree.*Spin, breadth-first: 8220064 states"):
@@ -84,7 +84,7 @@ def test_a_quick_run_replaces_no_page(tmp_path, capsys):
 def test_missing_peers_are_said_to_be_missing(monkeypatch, capsys):
     monkeypatch.setenv("PATH", "/nonexistent")
     monkeypatch.delenv(explorers.JAR, raising=False)
-    ours = Exploration("Ionian", QUICK[1], 1, *COUNTS[2], (0.1, 0.01, 9.0), 40_000_000)
+    ours = Exploration("Ionian", QUICK[1], 1, *COUNTS[2], 0.1, 40_000_000)
     monkeypatch.setattr(explorers, "explore", lambda space: [ours])
     assert publish(benchmark.PERFORMANCE, benchmark.measure, ["--quick"]) == 0
     page = capsys.readouterr().out

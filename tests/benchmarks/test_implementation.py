@@ -15,7 +15,7 @@ import pytest
 from benchmarks import compiled, cores, histories, implementation, pysyncobj_peer
 from benchmarks.cores import CORES, Cluster, Core, Rates
 from benchmarks.histories import Checked
-from benchmarks.implementation import Found, details, render, targets
+from benchmarks.implementation import Found, render, targets
 from benchmarks.page import BenchmarkError, publish
 
 EACH_CORE = pytest.mark.parametrize("core", CORES.values(), ids=CORES)
@@ -78,7 +78,7 @@ def test_histories_are_checked_and_a_wrong_verdict_shows() -> None:
 
 @pytest.mark.skipif(bool(pysyncobj_peer.missing()), reason="needs pip install pysyncobj")
 def test_the_peer_commits_something() -> None:
-    assert pysyncobj_peer.rate(1, 0.2) > 0
+    assert pysyncobj_peer.rate(1, 0.2, batches=False) > 0
 
 
 def test_a_peer_that_is_not_there_is_said_not_to_be(monkeypatch: Any) -> None:
@@ -89,12 +89,10 @@ def test_a_peer_that_is_not_there_is_said_not_to_be(monkeypatch: Any) -> None:
 
 FOUND = Found(
     rates={
-        "Raft": Rates([49_000.0, 50_001.0], [799_999.0], [30_000.0]),
-        "Multi-Paxos": Rates([24_999.0], [500_000.0], [20_000.0]),
+        "Raft": Rates([49_000.0, 50_001.0], [799_999.0]),
+        "Multi-Paxos": Rates([24_999.0], [500_000.0]),
     },
     lengths={"Raft": [10.0, 10.0, 11.0, 10.0], "Multi-Paxos": [10.0, 10.0, 10.0, 15.5]},
-    memory={"Raft": (66.0, 235.4)},
-    peer={1: 1_000.4, 1024: 10_000.0},
     histories=[Checked("jepsen-etcd", 12, 170, 0, 0, 0.5)],
     skipped=["the compiled core: no a C compiler"],
 )
@@ -114,16 +112,11 @@ def test_targets_are_held_against_the_best_of_the_runs() -> None:
     assert {mark for _, _, mark in targets(Found())} == {"not measured"}
 
 
-def test_the_page_and_the_details_say_it_all() -> None:
+def test_the_page_says_it_all() -> None:
     assert "takes 0.50 s of processor time, and the verdicts are as known." in render(FOUND, 2)
-    lines = f"{details(FOUND)}\n{render(FOUND, 2)}".splitlines()
+    lines = render(FOUND, 2).splitlines()
     for line in (
         "| Raft | 50,001 | 799,999 |",
-        "| Raft | 50,001 | 799,999 | 30,000 |",
-        "| Multi-Paxos | 10.0 | 10.0 | 10.0 | 15.5 |",
-        "| Raft | 66 | 235 |",
-        "| 1,024 | 10,000 |",
-        "| jepsen-etcd | 12 | 170 | as known | 0.500 |",
         "- the compiled core: no a C compiler",
     ):
         assert line in lines
@@ -135,7 +128,6 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
 
     monkeypatch.setattr(cores, "rates", fail)
     monkeypatch.setattr(compiled, "missing", lambda: "the compiled core: no mypyc")
-    monkeypatch.setattr(pysyncobj_peer, "missing", lambda: "no PySyncObj")
     monkeypatch.setattr(
         histories, "simulated", lambda *a, **k: Checked("simulated kv", 1, 2_000, 0, 0, 0.1)
     )
@@ -185,4 +177,4 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
         check=True,
     )
     assert where.stdout.strip().endswith(".so")
-    assert compiled.rates(tmp_path, 100, 1).alone[0] > 0
+    assert compiled.rates(tmp_path, 100, 1).one_by_one[0] > 0
