@@ -243,10 +243,7 @@ def _read_variables(found: Confirmed) -> set[str]:
     if len(named) <= len(question.lost):
         return {variable.name for variable in protocol.variables}  # the goal is not a property
     actions = [protocol.action(step.action) for step in found.steps]
-    parts = ir.walk_all(
-        (*named, *(part for act in actions for part in (*act.parameters, *act.body)))
-    )
-    return {part.variable for part in parts if isinstance(part, ir.Read)}
+    return ir.reads(*named, *actions)
 
 
 def _differences(initial: State, state: State, read: set[str]) -> Iterator[str]:

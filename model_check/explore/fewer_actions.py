@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from ionian.model_check.explore.spelling.copying import with_ir
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step
@@ -16,16 +17,13 @@ from ionian.spec.language import Protocol, State, Step
 
 def with_actions(protocol: Protocol, names: Collection[str]) -> Protocol:
     """The protocol with only these actions, and without witnesses, which may need the others."""
-    cls, whole = type(protocol), protocol.ir
+    whole = protocol.ir
     fewer = replace(
         whole,
         actions=tuple(action for action in whole.actions if action.name in names),
         properties=tuple(p for p in whole.properties if p.kind != "witness"),
     )
-    derived: type[Protocol] = type(
-        cls.__name__, (cls,), {"__module__": cls.__module__, "ir": fewer}
-    )
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return with_ir(protocol, fewer)
 
 
 def without_needless_steps(protocol: Protocol, trace: Trace) -> Trace:

@@ -19,8 +19,8 @@ from ionian.model_check.explore.contract import Options
 from ionian.model_check.explore.random_walks import Task, walk
 from ionian.model_check.explore.reduction.message_sets import evaluated, hindrances, received_sets
 from ionian.model_check.explore.reduction.messages import message_sets
-from ionian.model_check.explore.reduction.monotone import reads
 from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.spelling.copying import with_ir
 from ionian.model_check.explore.spelling.steps import respelled
 from ionian.model_check.explore.time_limit import in_time
 from ionian.model_check.shared.running.trace import Origin
@@ -72,7 +72,7 @@ def _costly(protocol: Protocol, options: Options) -> Claims:
     """The properties without which the search would reduce a further set."""
     received = received_sets(protocol.ir)
     claims = [p for p in evaluated(protocol.ir, options) if p.kind != "constraint"]
-    if not received & reads(*claims):
+    if not received & ir.reads(*claims):
         return ()
     plain = respelled(protocol, options.cover)
     gained = received & message_sets(_without(plain, [p.name for p in claims]), options)
@@ -101,6 +101,4 @@ def _settle(protocol: Protocol, options: Options, costly: Claims, prover: Prover
 
 def _without(protocol: Protocol, names: Collection[str]) -> Protocol:
     kept = tuple(claim for claim in protocol.ir.properties if claim.name not in names)
-    cls, new = type(protocol), replace(protocol.ir, properties=kept)
-    derived: type[Protocol] = type(cls.__name__, (cls,), {"__module__": cls.__module__, "ir": new})
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return with_ir(protocol, replace(protocol.ir, properties=kept))

@@ -112,4 +112,4 @@ def renamed_parameters(action: ir.Action, names: Mapping[str, str]) -> tuple[ir.
 
 def variables_in(nodes: Iterable[object]) -> frozenset[str]:
     """The variables that some parts of the IR read."""
-    return frozenset(n.variable for n in ir.walk_all(tuple(nodes)) if isinstance(n, ir.Read))
+    return frozenset(ir.reads(*nodes))

@@ -26,7 +26,6 @@ from ionian.model_check.prove.sorts import FALSE, fold_and, fold_not, fold_or, l
 from ionian.model_check.prove.steps import Path, Steps
 from ionian.model_check.prove.values import Entries, Optional, Scalar
 from ionian.spec.language import ir
-from ionian.spec.language.edge.flow import reads
 from ionian.spec.language.types import SeqType, SortType, WindowType, closure
 
 DEFINED = "defined"
@@ -181,7 +180,7 @@ class WatchedSteps(Steps):
         ends = self.paths(action, state)
         return [
             *self._claims,
-            *(self._overflow(state, path, reads(action)) for path in ends if path.recorded),
+            *(self._overflow(state, path, ir.reads(action)) for path in ends if path.recorded),
         ]
 
     def _overflow(self, before: State, path: Path, used: set[str]) -> tuple[Ground, z3.BoolRef]:

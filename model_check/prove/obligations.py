@@ -113,10 +113,7 @@ def untouched(protocol: type[Protocol]) -> frozenset[Obligation]:
 
 def _reads_of_lemmas(protocol: ir.ProtocolIR) -> dict[str, set[str]]:
     lemmas = protocol.of_kind("invariant")
-    return {
-        p.name: {node.variable for node in ir.walk(p.body) if isinstance(node, ir.Read)}
-        for p in lemmas
-    }
+    return {p.name: ir.reads(p.body) for p in lemmas}
 
 
 def _of_one_state(protocol: ir.ProtocolIR, about: frozenset[str] | None = None) -> list[ir.Expr]:

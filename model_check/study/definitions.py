@@ -13,7 +13,7 @@ from typing import Any
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
 from ionian.spec.language.live.clashes import calls_super
-from ionian.spec.language.live.functions import Definition
+from ionian.spec.language.live.functions import Definition, names_of
 from ionian.spec.language.live.reading import reading_of
 from ionian.spec.language.types import EnumType, RecordType, SortType
 
@@ -109,12 +109,7 @@ def _running(method: Definition) -> list[Definition]:
 
 
 def _mention(methods: list[Definition], name: str) -> bool:
-    codes = [method.code for method in methods]
-    for code in codes:
-        if name in code.co_names:
-            return True
-        codes += [inner for inner in code.co_consts if isinstance(inner, type(code))]
-    return False
+    return any(name in names_of(method.code) for method in methods)
 
 
 def _text(method: Definition) -> Text:

@@ -13,10 +13,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ionian.model_check.explore.reduction.monotone import reads
-from ionian.model_check.explore.spelling.copying import Copier, is_total, with_parts
-from ionian.model_check.explore.spelling.sets import TRUE, negated
+from ionian.model_check.explore.spelling.copying import Copier, is_total
+from ionian.model_check.explore.spelling.sets import TRUE
 from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import negated
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
 _MOST_CASES = 64
@@ -163,7 +164,7 @@ class Cases:
             case ir.Junction(operator=operator, operands=operands):
                 if (operator == "and") == value:
                     return _in_turn(self._cases(operand, value) for operand in operands)
-                if is_total(e) or not reads(e) - self.watched:
+                if is_total(e) or not ir.reads(e) - self.watched:
                     return [case for operand in operands for case in self._cases(operand, value)]
                 # A change of the state may let an earlier operand give way to an undefined one.
                 cases = (case for operand in operands for case in self._cases(operand, value))
@@ -175,25 +176,25 @@ class Cases:
             case ir.Member(set=ir.Read(variable=name)) if name in self.watched:
                 return self._cases(self._as_any(e), value)
         condition = e if value else negated(e)
-        if reads(e) & self.watched:
+        if ir.reads(e) & self.watched:
             return self._together(condition)
         return [*self._error(e), Case((), (condition,), self._needs_send(condition))]
 
     def _needs_send(self, condition: ir.Expr) -> bool:
         """Whether no change of the other variables can make a condition true."""
-        others = reads(condition) - self.watched
+        others = ir.reads(condition) - self.watched
         helping = {read.variable for read in against(condition, rises=False)}
         return others <= self.growing - helping
 
     def _error(self, part: object) -> list[Case]:
-        return [] if is_total(part) else [Case(needs_send=not reads(part), is_error=True)]
+        return [] if is_total(part) else [Case(needs_send=not ir.reads(part), is_error=True)]
 
     def _choice(self, binder: ir.Binder) -> list[Case]:
         domain, plain = binder.domain, replace(binder, filters=())
         if set_of(binder) in self.watched:
             chosen = [Case((plain,))]
         else:
-            chosen = [*self._error(domain), Case((plain,), needs_send=not reads(domain))]
+            chosen = [*self._error(domain), Case((plain,), needs_send=not ir.reads(domain))]
             chosen += self._any_message(domain)
         return _in_turn([chosen, *(self._cases(test, True) for test in binder.filters)])
 
@@ -208,7 +209,7 @@ class Cases:
     def _counted(self, e: ir.Expr, value: bool) -> Iterator[Case]:
         """The cases in which a message counts towards a value."""
         parts = _directions(e)
-        if not reads(e) & self.watched:
+        if not ir.reads(e) & self.watched:
             return
         if isinstance(e, ir.Quantifier):
             yield from self._cases(replace(e, operator="any" if value else "all"), value)

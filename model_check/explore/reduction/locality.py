@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ionian.model_check.explore.reduction.monotone import ranges_over, reads
+from ionian.model_check.explore.reduction.monotone import ranges_over
 from ionian.spec.language import IonianError, ir
 from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.types import KeyType
@@ -88,11 +88,11 @@ class Locality:
 
     def touches_shared(self, action: ir.Action) -> bool:
         """Whether an action reads or writes a shared variable."""
-        return bool((reads(action) | ir.written(action)) & self.shared)
+        return bool((ir.reads(action) | ir.written(action)) & self.shared)
 
     def reach(self, body: ir.Expr, *, negated: bool) -> Reach:
         """The reach of a property. That of a witness is the reach of its negation."""
-        conjuncts, read = self._conjuncts(body, {}, negated), reads(body)
+        conjuncts, read = self._conjuncts(body, {}, negated), ir.reads(body)
         is_open = any(ANY_NODE in terms for terms in conjuncts)
         return Reach(
             local=self.local & read,
@@ -104,7 +104,7 @@ class Locality:
 
     def reach_of_mapping(self, mapping: ir.Refinement) -> Reach:
         """A step of the abstract protocol may depend on all that the mapping reads."""
-        local = self.local & reads(*(value for _, value in mapping.assignments))
+        local = self.local & ir.reads(*(value for _, value in mapping.assignments))
         return Reach(local, True, None if local else 0, not local)
 
     def _owned(self, action: ir.Action) -> Owned:
@@ -164,7 +164,7 @@ class Locality:
     def _terms(self, parts: Sequence[object], names: Names) -> set[Term]:
         """The nodes that some expressions read, and whether they read shared variables."""
         nodes = {use.node for use in self._uses(parts, _within(parts, names))}
-        return nodes | {_SHARED} if reads(*parts) & self.shared else nodes
+        return nodes | {_SHARED} if ir.reads(*parts) & self.shared else nodes
 
     def _conjuncts(self, e: ir.Expr, names: Names, negated: bool) -> list[set[Term]]:
         """What each conjunct reads, with all that decides whether it is evaluated."""

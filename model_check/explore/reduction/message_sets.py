@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ionian.model_check.explore.contract import Options
 from ionian.model_check.explore.reduction.findings import against, finding_of
-from ionian.model_check.explore.reduction.monotone import other_reads, reads
+from ionian.model_check.explore.reduction.monotone import other_reads
 from ionian.spec.language import ir
 from ionian.spec.language.types import RecordType, SetType
 
@@ -28,7 +28,7 @@ class Hindrance:
 def received_sets(spec: ir.ProtocolIR) -> frozenset[str]:
     """The sets of records that guards or parameters read."""
     guards = (x for x in ir.walk_all(spec.actions) if isinstance(x, ir.Require))
-    read = reads(*guards, *(p for action in spec.actions for p in action.parameters))
+    read = ir.reads(*guards, *(p for action in spec.actions for p in action.parameters))
     types = {v.name: v.type.of for v in spec.variables if isinstance(v.type, SetType)}
     return frozenset(name for name in read if isinstance(types.get(name), RecordType))
 
@@ -49,13 +49,13 @@ def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
     watchable = frozenset[str]() if options.as_written else received_sets(spec)
     claims = evaluated(spec, options)
     for claim in (*claims, *spec.safety_properties):
-        for name in reads(claim.body) - watchable:
+        for name in ir.reads(claim.body) - watchable:
             yield Hindrance(name, claim.place, f"`{claim.name}` reads it", _APART)
     for claim in claims:
-        if reads(claim.body) & watchable:
+        if ir.reads(claim.body) & watchable:
             yield from _in_property(claim)
     for mapping in (r for r in spec.refinements if r.name == options.refinement):
-        for name in reads(*(value for _, value in mapping.assignments)):
+        for name in ir.reads(*(value for _, value in mapping.assignments)):
             instead = "map a `History` variable that records only what the abstract spec needs"
             yield Hindrance(name, mapping.place, f"`{mapping.name}` reads it", instead)
 
@@ -67,7 +67,7 @@ def _in_action(action: ir.Action, cover: bool) -> Iterator[Hindrance]:
             instead = f"only add them, with `self.{item.variable} |= {{m}}`; none has to arrive"
             yield Hindrance(item.variable, item.place, found, instead)
     for statement in action.body:
-        names = other_reads((statement,)) if cover else reads(statement)
+        names = other_reads((statement,)) if cover else ir.reads(statement)
         for read in (x for x in _reads_in(statement) if x.variable in names):
             found = f"`{action.name}` may depend on the absence of a message"
             instead = (

@@ -9,12 +9,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ionian.spec.language import ir
+from ionian.spec.language.ir import reads
 from ionian.spec.language.types import SetType
-
-
-def reads(*nodes: object) -> set[str]:
-    """The variables that some nodes read, helpers included."""
-    return {node.variable for node in ir.walk_all(nodes) if isinstance(node, ir.Read)}
 
 
 def growing_sets(spec: ir.ProtocolIR) -> frozenset[str]:

@@ -3,35 +3,26 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Mapping
-from dataclasses import fields, replace
+from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any, TypeVar
 
-from ionian.spec.language import ir
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.inlining import with_parts
 
 T = TypeVar("T")
 _BINDING = (ir.Binder, ir.Let, ir.LetIn)
-_PARTS = (tuple, ir.Node, ir.Binder, ir.Domain)
 
 
 class ReadBefore(ir.Read):
     """In an action: a variable as it was before the step, although the step has changed it."""
 
 
-def with_parts(node: T, change: Callable[[Any], Any]) -> T:
-    """A node or a tuple with each direct part changed. It is the same object if no part changes."""
-    whole: Any = node
-    if isinstance(whole, tuple):
-        items = tuple(change(item) if isinstance(item, _PARTS) else item for item in whole)
-        if list(map(id, items)) != list(map(id, whole)):
-            whole = items
-    else:
-        old = {field.name: getattr(whole, field.name) for field in fields(whole)}
-        new = {name: change(part) for name, part in old.items() if isinstance(part, _PARTS)}
-        if any(new[name] is not old[name] for name in new):
-            whole = replace(whole, **new)
-    found: T = whole
-    return found
+def with_ir(protocol: Protocol, new: ir.ProtocolIR) -> Protocol:
+    """The protocol with another IR, but the same scope, rules and quorums."""
+    cls = type(protocol)
+    derived: type[Protocol] = type(cls.__name__, (cls,), {"__module__": cls.__module__, "ir": new})
+    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
 
 
 def uses(node: object, name: str) -> bool:

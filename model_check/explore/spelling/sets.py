@@ -7,8 +7,10 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any
 
-from ionian.model_check.explore.spelling.copying import Copier, is_total, with_parts
+from ionian.model_check.explore.spelling.copying import Copier, is_total
 from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import negated
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 
 _MOST_IN_A_WORD = 60
@@ -263,11 +265,6 @@ def joined(operator: str, operands: Sequence[ir.Expr]) -> ir.Expr:
     if len(operands) > 1:
         return ir.Junction(type=BOOL, operator=operator, operands=tuple(operands))
     return operands[0] if operands else ir.Const(type=BOOL, value=operator == "and")
-
-
-def negated(condition: ir.Expr) -> ir.Expr:
-    """`not` of a condition."""
-    return ir.Not(type=BOOL, operand=condition)
 
 
 def _name_of(binder: ir.Binder) -> ir.Expr:

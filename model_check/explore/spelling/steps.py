@@ -7,10 +7,11 @@ from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.spelling.copying import ReadBefore, is_total, uses, with_parts
+from ionian.model_check.explore.spelling.copying import ReadBefore, is_total, uses, with_ir
 from ionian.model_check.explore.spelling.sets import Sets, Source, joined
 from ionian.model_check.shared.running.history import without_history
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, SetType
 
 Body = tuple[ir.Statement, ...]
@@ -29,9 +30,7 @@ def respelled(protocol: Protocol, cover: bool = False) -> Protocol:
     properties = tuple(with_parts(claim, sets.rewritten) for claim in spec.properties)
     if (actions, properties) == (spec.actions, spec.properties):
         return protocol
-    cls, new = type(protocol), replace(spec, actions=actions, properties=properties)
-    derived: type[Protocol] = type(cls.__name__, (cls,), {"__module__": cls.__module__, "ir": new})
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return with_ir(protocol, replace(spec, actions=actions, properties=properties))
 
 
 class _Action:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from typing import TypeVar, cast
 
 from ionian.spec.language import ir
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, SetType, SortType, Type
 
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
-_PARTS = (ir.Expr, ir.Binder, ir.Domain)
 T = TypeVar("T")
 
 
@@ -82,12 +82,7 @@ def rewritten(node: T, change: Callable[[ir.Expr], ir.Expr | None]) -> T:
     """The node with each expression that `change` replaces. Helpers are not entered."""
     if isinstance(node, ir.Expr) and (changed := change(node)) is not None:
         return cast(T, changed)
-    if isinstance(node, tuple):
-        return cast(T, tuple(rewritten(part, change) for part in node))
-    if not isinstance(node, _PARTS):
-        return node
-    parts = {f.name: rewritten(getattr(node, f.name), change) for f in fields(node)}
-    return replace(node, **parts)
+    return with_parts(node, lambda part: rewritten(part, change))
 
 
 def substituted(node: T, values: Mapping[str, ir.Expr]) -> T:

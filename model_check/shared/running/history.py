@@ -155,12 +155,9 @@ def _with_history(protocol: Protocol, trace: Trace, prefix: Trace | None) -> Tra
 
 def _needs(node: object) -> set[str]:
     """The variables that a property, a mapping or an expression reads."""
-    parts = (
-        tuple(value for _, value in node.assignments)
-        if isinstance(node, ir.Refinement)
-        else (node,)
-    )
-    return {item.variable for item in ir.walk_all(parts) if isinstance(item, ir.Read)}
+    if isinstance(node, ir.Refinement):
+        return ir.reads(*(value for _, value in node.assignments))
+    return ir.reads(node)
 
 
 def _statements(

@@ -96,7 +96,7 @@ class Flow:
     def _matters(self, call: ir.Call) -> bool:
         if any(map(self.exceeds, call.arguments)) or ir.may_leave_scope(call.helper.body):
             return True
-        return not reads(call.helper.body).isdisjoint(self.transient)
+        return not ir.reads(call.helper.body).isdisjoint(self.transient)
 
     def _block(self, body: Block) -> Block:
         return tuple(found for statement in body for found in self._statement(statement))
@@ -129,7 +129,7 @@ class Flow:
             return ir.Read(type=s.value.type, variable=variable, keys=s.keys) not in kept(s.value)
         if isinstance(s, ir.Remove) and s.variable == variable:
             names = {n.name for n in ir.walk(s.element, False) if isinstance(n, ir.Name)}
-            may_be_member = variable in reads(s.element) or not names <= self._parameters
+            may_be_member = variable in ir.reads(s.element) or not names <= self._parameters
             return may_be_member or bool(self.exceeds(s.element))
         return False
 
@@ -144,11 +144,6 @@ def sort_of_sum(sum_: ir.Expr) -> SortType:
 def given(change: Change) -> ir.Expr:
     """The value that a statement stores, adds or removes."""
     return change.value if isinstance(change, ir.Store) else change.element
-
-
-def reads(node: object) -> set[str]:
-    """The variables that a node reads, helpers included."""
-    return {item.variable for item in ir.walk(node) if isinstance(item, ir.Read)}
 
 
 def continued(body: Block, after: Block = ()) -> Iterator[tuple[ir.Statement, Block]]:

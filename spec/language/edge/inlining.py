@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import operator
 from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from ionian.spec.language import ir
 from ionian.spec.language.edge.conditions import TRUE, defined_if
@@ -14,15 +15,23 @@ _PARTS = (ir.Expr, ir.Statement, ir.Binder, ir.Domain)
 
 
 def with_parts(node: N, change: Callable[[Any], Any]) -> N:
-    """A node whose direct parts are changed, binders first. The same object if none differs."""
+    """A node or a tuple with its direct parts changed, binders first.
+
+    It is the same object if none differs.
+    """
     whole: Any = node
+    if isinstance(whole, tuple):
+        items = tuple(change(item) if isinstance(item, _PARTS) else item for item in whole)
+        return node if all(map(operator.is_, items, whole)) else cast(N, items)
     changed: dict[str, Any] = {}
     for field in sorted(fields(whole), key=lambda field: field.name != "binders"):
-        old = getattr(node, field.name)
-        items = old if isinstance(old, tuple) else (old,)
-        new = tuple(change(item) if isinstance(item, _PARTS) else item for item in items)
-        if any(a is not b for a, b in zip(items, new, strict=True)):
-            changed[field.name] = new if isinstance(old, tuple) else new[0]
+        new = old = getattr(node, field.name)
+        if isinstance(old, tuple):
+            new = with_parts(old, change)
+        elif isinstance(old, _PARTS):
+            new = change(old)
+        if new is not old:
+            changed[field.name] = new
     return replace(whole, **changed) if changed else node
 
 

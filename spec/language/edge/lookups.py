@@ -12,7 +12,7 @@ from typing import Any
 
 from ionian.spec.language import ir
 from ionian.spec.language.edge.conditions import TRUE, all_of, below, branch, for_all
-from ionian.spec.language.edge.flow import Block, Change, Flow, continued, given, kept, reads
+from ionian.spec.language.edge.flow import Block, Change, Flow, continued, given, kept
 from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import is_ordered
 
@@ -82,7 +82,7 @@ def maps_on_the_way_out(flow: Flow) -> frozenset[str]:
         if isinstance(statement, ir.Let):
             current[statement.name] = statement.value
         if isinstance(statement, Change):
-            same = {name: e for name, e in current.items() if statement.variable not in reads(e)}
+            same = {name: e for name, e in current.items() if statement.variable not in ir.reads(e)}
             current = same | flow.definitions
     return frozenset(stored - others)
 
@@ -121,7 +121,7 @@ def is_stored(flow: Flow, forms: list[ir.Expr], rest: Block) -> bool:
             lasts = not isinstance(s, ir.Remove) and s.variable not in flow.transient
             if any(part in forms for part in (*s.keys, *(kept(given(s)) if lasts else ()))):
                 return True
-        forms = [form for form in forms if reads(form).isdisjoint(ir.written(s))]
+        forms = [form for form in forms if ir.reads(form).isdisjoint(ir.written(s))]
     return False
 
 

@@ -92,6 +92,11 @@ def walk_once(nodes: tuple[object, ...]) -> list[object]:
     return [*found.values()]
 
 
+def reads(*nodes: object) -> set[str]:
+    """The variables that some nodes read, helpers included."""
+    return {node.variable for node in walk_all(nodes) if isinstance(node, e.Read)}
+
+
 def written(node: object) -> set[str]:
     """The variables that an action or a statement changes, directly or in a procedure."""
     return {item.variable for item in walk(node) if isinstance(item, (Store, Insert, Remove))}

@@ -15,8 +15,8 @@ from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
 from ionian.model_check.explore.reduction.locality import Locality, Term
-from ionian.model_check.explore.reduction.monotone import reads
 from ionian.model_check.explore.reduction.watching import NODE, Watch
+from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, RecordType
 
 _MOST_KINDS = 62
@@ -54,7 +54,7 @@ def write_fates(writer: Writer, locality: Locality, receipts: Receipts) -> None:
     writer.line("k = 0")
     offset = NOTES
     for name, group in receipts.items():
-        readers = [owned for owned in locality.actions if name in reads(owned.action)]
+        readers = [owned for owned in locality.actions if name in ir.reads(owned.action)]
         fate = _Fate(writer, name, {})
         with fate.translator.over(members_of(writer.layout.slots[name])):
             writer.line(f"x = {fate.translator.names['x']}")

@@ -15,7 +15,6 @@ from ionian.model_check.explore.native.generating.actions import (
 )
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
-from ionian.model_check.explore.reduction.monotone import reads
 from ionian.model_check.shared.running.fairness import Declaration
 from ionian.spec.language import ir
 
@@ -84,7 +83,7 @@ def write_saturation(writer: Writer, sent: frozenset[str]) -> None:
             sends = ir.written(act) & sent
             if not sends:
                 continue
-            received |= reads(act)
+            received |= ir.reads(act)
             line("notes[POSITION] = 0")
             line(f"act_{number}_{act.name}(S, o, n, np.uint64(0), 0, C, CO, TH, CM, notes, EV)")
             with writer.block("if notes[ROWS] != 0:"):

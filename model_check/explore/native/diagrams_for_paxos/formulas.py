@@ -20,7 +20,6 @@ from ionian.model_check.explore.native.generating.actions import NEXT, ActionTra
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
-from ionian.model_check.explore.reduction.monotone import reads
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path
 from ionian.spec.language.types import BOOL, MapType, SetType, Type
@@ -44,7 +43,7 @@ class Formulas(ActionTranslator):
 
     def varies(self, *parts: object) -> bool:
         """Whether some parts of the IR may depend on a node."""
-        return not self.local.isdisjoint(reads(*parts))
+        return not self.local.isdisjoint(ir.reads(*parts))
 
     def states(self, since: int = 0) -> str:
         """Source of the states that get here, without the first conditions."""

@@ -18,7 +18,6 @@ from ionian.model_check.explore.native.generating.codegen import write_type_inva
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.storing.table import Words
-from ionian.model_check.explore.reduction.monotone import reads
 from ionian.model_check.shared.running.edge import guard_follows_store
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.spec.language import Protocol, ir
@@ -111,7 +110,7 @@ class DiagramProgram:
 
     def _for_each_effect(self, prop: ir.Property, topic: int) -> None:
         """An effect on nothing that a property reads is a stutter for it, which is tried once."""
-        writer, masks = self.writer, self.layout.cover(reads(prop.body))
+        writer, masks = self.writer, self.layout.cover(ir.reads(prop.body))
         read = writer.table("READ", [masks.get(i, 0) for i in range(self.layout.fixed_words)])
         define(writer, f"test_{topic}(H, notes)")
         writer.line("before = H[At.QUESTIONS]")

@@ -5,10 +5,11 @@ It moves negation inwards, finds tests on fields, and replaces calls of helpers 
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ionian.spec.language import ir
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
 
@@ -144,19 +145,7 @@ def _opened(e: ir.Expr) -> ir.Expr:
 def _substituted(node: Any, names: dict[str, ir.Expr]) -> Any:
     if isinstance(node, ir.Name):
         return names.get(node.name, node)
-    if isinstance(node, tuple):
-        return tuple(_substituted(x, names) for x in node)
-    if isinstance(node, (ir.Expr, ir.Domain)):
-        parts = {f.name: getattr(node, f.name) for f in fields(node)}
-        return replace(
-            node,
-            **{
-                name: _substituted(part, names)
-                for name, part in parts.items()
-                if isinstance(part, (tuple, ir.Expr, ir.Domain))
-            },
-        )
-    return node
+    return with_parts(node, lambda part: _substituted(part, names))
 
 
 def _given(test: ir.Expr, member: str) -> tuple[str, ir.Expr] | None:
