@@ -206,7 +206,7 @@ class _Attempt:
         deadline: float | None,
         max_memory: int,
     ) -> None:
-        self.protocol, self.k, self.wanted = protocol, k, wanted
+        self.protocol, self.k = protocol, k
         assumed = protocol.ir.safety_properties
         self.goals = [p for p in assumed if wanted is None or p.name in wanted]
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()

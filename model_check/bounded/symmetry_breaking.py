@@ -20,7 +20,7 @@ class Precedence:
     """The elements used so far, for each unordered sort whose quorums treat them all alike."""
 
     def __init__(self, encoder: Encoder) -> None:
-        self.encoder, self.circuit = encoder, encoder.circuit
+        self.circuit = encoder.circuit
         protocol = encoder.protocol
         self.used: dict[Type, list[Literal]] = {}
         for name, sort in protocol.sort_names().items():

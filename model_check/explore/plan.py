@@ -41,7 +41,7 @@ def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") 
 
     `gave_up` is the reason why a search over boxes has ended without a verdict.
     """
-    _check_options(protocol, asked)
+    _check_options(asked)
     options, warnings = asked, []
     ignored = unread_history(protocol.ir, *evaluated(protocol, options))
     options = replace(options, ignored=ignored, audit=is_affordable(protocol, options))
@@ -154,7 +154,7 @@ def evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Ref
     ]
 
 
-def _check_options(protocol: Protocol, options: Options) -> None:
+def _check_options(options: Options) -> None:
     """Reject an unknown engine, a limit below 1, and `eager` with a depth limit or deadlocks."""
     check_names("engine", (options.engine,), ENGINES)
     workers, max_depth, max_memory = options.workers, options.max_depth, options.max_memory

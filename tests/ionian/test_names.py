@@ -4,14 +4,10 @@ it.
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 import ionian
 import ionian.spec.language
-
-ROOT = Path(__file__).parents[2]
 
 
 def test_every_public_name_is_there() -> None:

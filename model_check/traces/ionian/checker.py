@@ -61,7 +61,6 @@ class TraceChecker:
         goes_on: bool = False,
     ) -> None:
         self.header = header
-        self.given = given
         self.steps = Steps(header, given)
         self.past = Past(self.steps, given)
         self.pending = [PendingLines() for _ in header.nodes]

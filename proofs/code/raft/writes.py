@@ -136,13 +136,13 @@ def _write(w: World, judge: Judge, work: Ready) -> None:
         _claim_storage_is_the_disk(w)
     if entries is not None:
         judge.lists.share(entries.terms, entries.commands)
-        _tear(w, judge.scene, entries)
+        _tear(w, entries)
         call(storage.append, entries)
     w.spec.take("write_log", w.me, mine.ready_log.last, mine.snapshot_index)
     _claim_storage_is_the_disk(w)
 
 
-def _tear(w: World, scene: Scene, entries: Entries) -> None:
+def _tear(w: World, entries: Entries) -> None:
     """A crash leaves any beginning of the entries, or only the deletion before them."""
     storage = copy.copy(w.storage)
     storage._terms, storage._commands = storage._terms[:], storage._commands[:]

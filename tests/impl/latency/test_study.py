@@ -146,7 +146,7 @@ def test_the_mean_delay_is_what_the_topology_says() -> None:
     assert sum(times) / len(times) == pytest.approx(1000 + 400 * 5 / 8, rel=0.01)
 
 
-def testpercentiles_are_times_that_were_measured() -> None:
+def test_percentiles_are_times_that_were_measured() -> None:
     assert [percentile(list(range(1, 201)), percent) for percent in (50, 99)] == [100, 198]
     assert [percentile([7], percent) for percent in (50, 99)] == [7, 7]
     assert percentile([1, 2, 3], 50) == 2
