@@ -167,6 +167,7 @@ SPLIT = {
     "ionian.proofs.paxos": ("ionian.proofs.paxos.proof",),
     "ionian.proofs.raft": ("ionian.proofs.raft.proof",),
     "ionian.conformance.judges.violation": ("ionian.conformance.scenarios.outcome",),
+    f"ionian.{_NATIVE}.compiling.kernel": (f"ionian.{_NATIVE}.compiling.search_kernel",),
     f"ionian.{_NATIVE}.searching.engine": (
         f"ionian.{_NATIVE}.storing.table",
         f"ionian.{_NATIVE}.choice",

@@ -12,10 +12,10 @@
    empty, because CPython would not evaluate it there. The state is copied at the first effect, so
    an action that its first guards forbid copies nothing. `rewrites.py` turns quantified formulas
    into equal ones that are faster.
-3. `kernel.py` takes up to 65,536 states at a time, for at most half a second, because meanwhile
-   nothing handles Ctrl-C. Its workers *expand* the states and keep successors that are not in the
-   table. They *claim* the fingerprints, each worker in its own part of the table. They *absorb* the
-   new states, whose invariants they check. A single worker claims while it expands.
+3. `search_kernel.py` takes up to 65,536 states at a time, for at most half a second, because
+   meanwhile nothing handles Ctrl-C. Its workers *expand* the states and keep successors that are
+   not in the table. They *claim* the fingerprints, each worker in its own part of the table. They
+   *absorb* the new states, whose invariants they check. A single worker claims while it expands.
 4. `explorer.py` keeps the fingerprints of all states, two small numbers for each as a link to its
    parent, and the rows of two levels only. `on_disk.py` keeps all of these on disk, if asked to
    (`--save`).

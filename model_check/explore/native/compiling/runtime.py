@@ -326,7 +326,7 @@ def number_edges(
 
     Steps within the scope go to `ends[0]` and upwards, the others to below `ends[1]`.
 
-    It reads ahead as `kernel.py` does, so its result has no meaning.
+    It reads ahead as `search_kernel.py` does, so its result has no meaning.
     """
     front, back, ahead = ends[0], ends[1], _ZERO
     for low in range(0, edges.size, 512):

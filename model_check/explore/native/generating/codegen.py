@@ -12,6 +12,7 @@ from ionian.model_check.explore.native.compiling import (
     kernel,
     orders,
     runtime,
+    search_kernel,
     walk_kernel,
     wide_kernel,
 )
@@ -46,7 +47,7 @@ class Program:
             (`model_check/explore/reduction/messages.py`).
     """
 
-    loops: tuple[ModuleType, ...] = (kernel, walk_kernel)
+    loops: tuple[ModuleType, ...] = (kernel, search_kernel, walk_kernel)
     """These modules call generated functions, so the program repeats their text. Only what a search
     calls is compiled.
     """
@@ -133,7 +134,7 @@ class Program:
             "\n".join(
                 f"from {module.__name__} import *"
                 for module in dict.fromkeys(
-                    (runtime, orders, cycles, wide_kernel, kernel, *self.loops)
+                    (runtime, orders, cycles, wide_kernel, kernel, search_kernel, *self.loops)
                 )
             ),
             f"FIXED_WORDS = {self.layout.fixed_words}\nSTEP_PROPERTIES = {int(steps)}\n"
