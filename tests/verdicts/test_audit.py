@@ -11,7 +11,8 @@ from ionian.model_check.explore.native.generating.codegen import Program
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.reduction import messages
-from ionian.model_check.explore.reduction.abstract_run import Possibilities, _exceeds, values
+from ionian.model_check.explore.reduction.abstract_run import Possibilities, _exceeds
+from ionian.model_check.explore.reduction.abstract_values import values
 from ionian.spec.language import NotEnabled, Protocol
 from ionian.spec.paxos import Paxos
 

@@ -163,6 +163,9 @@ SPLIT = {
         "ionian.report.search_progress",
     ),
     "ionian.conformance.scenarios.cluster": ("ionian.conformance.scenarios.play",),
+    "ionian.model_check.explore.reduction.abstract_run": (
+        "ionian.model_check.explore.reduction.abstract_values",
+    ),
     "ionian.model_check.prove.proof": ("ionian.model_check.prove.result",),
     "ionian.proofs.paxos": ("ionian.proofs.paxos.proof",),
     "ionian.proofs.raft": ("ionian.proofs.raft.proof",),

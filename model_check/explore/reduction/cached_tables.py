@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ionian.model_check.explore import cache
-from ionian.model_check.explore.reduction.abstract_run import Free
+from ionian.model_check.explore.reduction.abstract_values import Free
 from ionian.model_check.explore.reduction.dead_messages import Receipt, receipts
 from ionian.model_check.explore.spec_digest import spec_digest
 from ionian.spec.language import Protocol, ir

@@ -22,14 +22,8 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-from ionian.model_check.explore.reduction.abstract_run import (
-    UNKNOWN,
-    Cell,
-    Free,
-    Possibilities,
-    World,
-    values,
-)
+from ionian.model_check.explore.reduction.abstract_run import Possibilities
+from ionian.model_check.explore.reduction.abstract_values import UNKNOWN, Cell, Free, World, values
 from ionian.model_check.explore.reduction.dead_messages import (
     LIVE,
     MOST_MESSAGES,

@@ -25,7 +25,7 @@ from ionian.model_check.explore.native.generating.dead_messages import answer_co
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
-from ionian.model_check.explore.reduction.abstract_run import Free
+from ionian.model_check.explore.reduction.abstract_values import Free
 from ionian.model_check.explore.reduction.dead_messages import ANSWERED, LIVE, Receipt
 from ionian.model_check.explore.reduction.messages import MessageReduction
 from ionian.spec.language.types import RecordType

@@ -18,7 +18,7 @@ from ionian.model_check.explore.native.generating.actions import define
 from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
-from ionian.model_check.explore.reduction.abstract_run import Free, values
+from ionian.model_check.explore.reduction.abstract_values import Free, values
 from ionian.model_check.explore.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
 from ionian.spec.language import ir
 from ionian.spec.language.types import RecordType, Type

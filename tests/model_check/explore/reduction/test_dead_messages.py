@@ -15,7 +15,8 @@ from ionian.model_check.explore import interpreter
 from ionian.model_check.explore.contract import Options
 from ionian.model_check.explore.reduction import dead_messages as dead
 from ionian.model_check.explore.reduction import messages as eager
-from ionian.model_check.explore.reduction.abstract_run import UNKNOWN, Possibilities, World, values
+from ionian.model_check.explore.reduction.abstract_run import Possibilities
+from ionian.model_check.explore.reduction.abstract_values import UNKNOWN, World, values
 from ionian.model_check.explore.reduction.messages import MessageReduction
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import Map, Protocol, Scope, Seq, SpecError, State, ir
