@@ -364,6 +364,18 @@ def keep_unknown(
                 notes[FOUND_END] = end + length
 
 
+def is_crowded(
+    found: Array[Word], found_at: Array[Word], edges: Array[Hash], notes: Array[Word]
+) -> bool:
+    """Whether the states or the edges of a batch may not fit into their buffers."""
+    count = notes[ROWS]
+    if notes[FOUND] + count + 1 >= found_at.size:
+        return True
+    if notes[FOUND_END] + notes[WORDS] + 64 >= found.size:
+        return True
+    return GRAPH != 0 and notes[EDGES] + 2 * count > edges.size
+
+
 def expand(
     frontier: Array[Word],
     offsets: Array[Word],
@@ -411,16 +423,7 @@ def expand(
         if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             notes[NEXT_PARENT] = parent
             return
-        count = notes[ROWS]
-        crowded = (
-            notes[FOUND] + count + 1 >= found_at.size
-            or notes[FOUND_END] + notes[WORDS] + 64 >= found.size
-        )
-        if (
-            crowded
-            or (GRAPH and notes[EDGES] + 2 * count > edges.size)
-            or (parent == first and notes[FULL] != 0)
-        ):
+        if is_crowded(found, found_at, edges, notes) or (parent == first and notes[FULL] != 0):
             notes[NEXT_PARENT] = first
             notes[FULL] = 1
             for j in range(evaluated.size):

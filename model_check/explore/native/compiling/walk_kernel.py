@@ -216,6 +216,30 @@ def begin(
     )
 
 
+def list_steps(
+    row: Array[Word],
+    tail: Word,
+    cand: Array[Word],
+    cand_at: Array[Word],
+    cand_tail: Array[Hash],
+    cand_meta: Array[Word],
+    notes: Array[Word],
+    evaluated: Array[Word],
+    saved: Array[Word],
+) -> None:
+    """Make the steps of the present state the batch.
+
+    If they do not fit, the work is repeated with larger buffers. So it must not count yet.
+    """
+    for j in range(evaluated.size):
+        saved[j] = evaluated[j]
+    notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
+    successors(row, 0, tail, Hash(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
+    if notes[UNDEFINED] == 0 and notes[FULL] != 0:
+        for j in range(evaluated.size):
+            evaluated[j] = saved[j]
+
+
 def take(
     cand: Array[Word],
     cand_at: Array[Word],
@@ -310,18 +334,11 @@ def wander(
                 guide,
             )
         else:
-            for j in range(evaluated.size):
-                saved[j] = evaluated[j]
-            notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
             tail = tally[TAIL]
-            successors(
-                row, 0, tail, Hash(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated
-            )
+            list_steps(row, tail, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved)
             if notes[UNDEFINED] != 0:
                 return False
             if notes[FULL] != 0:
-                for j in range(evaluated.size):
-                    evaluated[j] = saved[j]
                 return True
             k = choose(
                 row,
