@@ -83,11 +83,9 @@ def break_rules(
     if dominoes and not rules:
         raise click.UsageError("--dominoes follows the run of a rule; choose one with --rule RULE")
     protocol = find_protocol(spec)
-    chosen = [
-        replace(experiment, boxes=boxes is not False) for experiment in _chosen(protocol, rules)
-    ]
-    if (cover := cover_of(cover, boxes)) is not None:
-        chosen = [with_covering(protocol, experiment, cover) for experiment in chosen]
+    chosen = _chosen(protocol, rules)
+    cover = cover_of(cover, boxes)
+    chosen = [_reduced(protocol, experiment, cover, boxes) for experiment in chosen]
     report.follows = len(chosen) == 1
     removals = Removals(protocol, chosen)
     with suppress(KeyboardInterrupt):  # between two searches
@@ -108,13 +106,7 @@ def break_rules(
                 break
     violated = removals.violated
     if removals.found:
-        result = removals.found[0].result if violated is None else violated
-        write_counterexample(
-            None,
-            html_file,
-            rebuild(result.origin if result.trace is None else result.trace.origin),
-            result.trace,
-        )
+        _write_page(html_file, removals.found[0].result if violated is None else violated)
     write_json(json_file, {"spec": spec, **removals.to_json()})
     if violated is not None:
         _print_violated(violated, full)
@@ -123,6 +115,19 @@ def break_rules(
     else:
         _sum_up(removals)
     return EXIT_STATUS[removals.verdict]
+
+
+def _reduced(
+    protocol: type[Protocol], experiment: Experiment, cover: bool | None, boxes: bool | None
+) -> Experiment:
+    """An experiment with the reductions that the options ask for."""
+    experiment = replace(experiment, boxes=boxes is not False)
+    return experiment if cover is None else with_covering(protocol, experiment, cover)
+
+
+def _write_page(html_file: Path | None, result: Result) -> None:
+    origin = result.origin if result.trace is None else result.trace.origin
+    write_counterexample(None, html_file, rebuild(origin), result.trace)
 
 
 def _chosen(protocol: type[Protocol], rules: tuple[str, ...]) -> list[Experiment]:

@@ -22,6 +22,7 @@ from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.impl.runtime.testing import real_run
 from ionian.impl.runtime.testing.virtual import run as virtual_run
 from ionian.impl.simulation.cluster import PROTOCOLS, SimulatedCluster
+from ionian.impl.simulation.faults import Fault
 from ionian.impl.simulation.history import to_text
 from ionian.impl.simulation.latency import MILLISECOND, SECOND
 from ionian.impl.simulation.nemesis import (
@@ -347,6 +348,23 @@ def _with_features(
     return cluster
 
 
+def _draw_schedule(
+    seed: int, cluster: SimulatedCluster, seconds: int, faults: tuple[str, ...]
+) -> list[Fault]:
+    """The faults and the changes of members of a seed, in the order of their times."""
+    schedule = list(
+        draw_faults(
+            seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]
+        )
+    )
+    if cluster.spares:
+        schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
+    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
+        schedule += draw_strandings(seed, seconds * SECOND)
+    schedule.sort(key=lambda fault: fault.at)
+    return schedule
+
+
 def _run(
     seed: int,
     traced: list[str] | None,
@@ -369,16 +387,7 @@ def _run(
     if protocol != "paxos":
         cluster = _with_features(cluster, seed, faults, leases, drift, clock_error)
     workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
-    schedule = list(
-        draw_faults(
-            seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]
-        )
-    )
-    if cluster.spares:
-        schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
-    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
-        schedule += draw_strandings(seed, seconds * SECOND)
-    schedule.sort(key=lambda fault: fault.at)
+    schedule = _draw_schedule(seed, cluster, seconds, faults)
     tracer = None if traced is None else TraceLines(traced.append, cluster.ids)
     simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
     try:
