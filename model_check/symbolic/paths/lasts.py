@@ -7,7 +7,6 @@ The name of its variable says what it stands for. So paths share it, and what Z3
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import cast
 
 from ionian.model_check.symbolic.paths.universals import Definition, Universal
 from ionian.model_check.symbolic.values import terms
@@ -39,7 +38,7 @@ def last_where(low: int, high: int, test: Callable[[int], bool]) -> int:
         return low
     key = key_of(low), key_of(high), key_of(passes)
     if key not in _definitions:
-        found = cast("int", terms.variable(terms.Int, f"<last {len(_definitions)}>"))
+        found = terms.variable(terms.Int, f"<last {len(_definitions)}>")
         is_one = any_of(found == low, all_of(low < found, found <= high, at(passes, found)))
         no_later = implies(all_of(found < INDEX, high >= INDEX), not_(passes))
         fact = all_of(is_one, at(no_later, high))

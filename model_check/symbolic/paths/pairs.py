@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, cast
+from typing import Any
 
 from ionian.model_check.symbolic.paths.solver import Facts
 from ionian.model_check.symbolic.paths.universals import Universal
@@ -64,7 +64,7 @@ class _Pairs(Fact):
 
 
 def _placed(formula: Any, position: Any) -> Any:
-    return direct.substituted(formula, _POSITION.z, position)
+    return direct.substituted(formula, terms.lift(_POSITION), position)
 
 
 @dataclass(eq=False)
@@ -84,6 +84,6 @@ class _AtEachPosition(Universal):
 
     def _for(self, position: int) -> Universal:
         if key_of(position) not in self._at:
-            formula = cast("bool", terms.make(Bool, _placed, self.formula, position))
+            formula = terms.make(Bool, _placed, self.formula, position)
             self._at[key_of(position)] = Universal(formula, self.shifts, self.low, self.high)
         return self._at[key_of(position)]

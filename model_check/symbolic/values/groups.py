@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
-from typing import Any
+from typing import cast
 
 from ionian.model_check.symbolic.values.choices import Case, resolve, same, type_of
 from ionian.model_check.symbolic.values.containers import of_another_class
@@ -24,9 +24,9 @@ class Group(Table):
         self._cases = cases
         self.is_rising = is_rising
 
-    def cases(self) -> list[Case[Any]]:
+    def cases(self) -> list[Case[object]]:
         """Each id."""
-        return self._cases
+        return cast("list[Case[object]]", self._cases)
 
     def version(self) -> object:
         """It never changes."""
@@ -41,12 +41,12 @@ class Group(Table):
             raise Undecided("only an integer in a tuple of ids has a model")
         return any_of(*[all_of(present, same(wanted, item)) for present, item in self._cases])
 
-    def __iter__(self) -> Iterator[Any]:
+    def __iter__(self) -> Iterator[int]:
         if not self.is_rising:
-            return super().__iter__()
+            return cast("Iterator[int]", super().__iter__())
         return iter(sorted(item for present, item in self._cases if present))
 
-    def __getitem__(self, index: Any) -> Any:
+    def __getitem__(self, index: int | slice) -> int | tuple[int, ...]:
         if not self.is_rising:
             raise Undecided("a position in a tuple of unknown order has no model")
         return tuple(iter(self))[index]
@@ -58,9 +58,10 @@ class Group(Table):
         return other + tuple(iter(self))
 
     def __eq__(self, given: object) -> bool:
-        other: Any = resolve(given)
-        if type_of(other) is not tuple:
-            return of_another_class(other)
+        given = resolve(given)
+        if type_of(given) is not tuple:
+            return of_another_class(given)
+        other = cast("Group | tuple[int, ...]", given)
         if not self.is_rising and (type(other) is Group or len(other) > 1):
             raise Undecided("`==` of a tuple of unknown order has no model")
         size = other.size() if type(other) is Group else len(other)

@@ -5,12 +5,13 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, TypeVar, cast
 
 from ionian.model_check.symbolic.values.signals import Claim
 
 if TYPE_CHECKING:
     from ionian.model_check.symbolic.paths.path import Path
+    from ionian.model_check.symbolic.values.terms import Bool
     from ionian.model_check.symbolic.values.writes import Writes
 
 T = TypeVar("T", int, bool, bytes)
@@ -86,7 +87,7 @@ class Run(ABC):
         """Whether a condition is possible here. This does not fork."""
         return condition
 
-    def decide(self, condition: Any) -> bool:
+    def decide(self, condition: Bool) -> bool:
         """The value of a symbolic condition on this path."""
         raise AssertionError("a replay has no symbolic values")
 
@@ -125,11 +126,11 @@ now = Now()
 @contextmanager
 def running(run: Run | None) -> Iterator[None]:
     """Make a run the present one, for a while. With None, rewritten code acts as plain code."""
-    before = getattr(now, "run", None), now.path, now.is_symbolic
-    now.run = run or before[0]  # type: ignore[assignment]  # it may have been none
+    before = cast("Run", getattr(now, "run", None)), now.path, now.is_symbolic
+    now.run = run or before[0]
     now.is_symbolic = run is not None and run.is_symbolic
     now.path = cast("Path", run if now.is_symbolic else None)
     try:
         yield
     finally:
-        now.run, now.path, now.is_symbolic = before  # type: ignore[assignment]  # likewise
+        now.run, now.path, now.is_symbolic = before

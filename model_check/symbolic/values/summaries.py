@@ -3,11 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Protocol, TypeVar
 
 from ionian.model_check.symbolic.values.signals import Undecided
 
+T = TypeVar("T")
 _NO_CONTENT = "the content of a symbolic byte string has no model"
+
+
+class Solution(Protocol):
+    """What the solver has chosen for the inputs of a path."""
+
+    def __call__(self, value: T, /) -> T:
+        """The plain value of a symbolic one."""
 
 
 class Summaries:
@@ -16,11 +24,11 @@ class Summaries:
     orders_bytes = False
     """Whether the order of byte strings has a meaning, so that `max` must be exact."""
 
-    def instead_of(self, function: object) -> Callable[..., Any] | None:
+    def instead_of(self, function: object) -> Callable[..., object] | None:
         """What to call in the place of a function or a class. None if it runs as it is."""
         return None
 
-    def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
+    def compare(self, relation: Callable[..., bool], data: bytes, constant: bytes) -> bool:
         """Compare a symbolic byte string with a plain one."""
         raise Undecided(_NO_CONTENT)
 
@@ -28,6 +36,6 @@ class Summaries:
         """`left + right`."""
         raise Undecided("`+` of a symbolic bytes has no model")
 
-    def plain(self, rank: int, value: Callable[[Any], Any]) -> bytes | None:
+    def plain(self, rank: int, value: Solution) -> bytes | None:
         """A byte string with the content that a solution gives to a rank. None if any will do."""
         return None

@@ -74,7 +74,7 @@ def _agree(a: Any, b: Any) -> Any:
 
 
 def _is_marked(rank: Any) -> Any:
-    return z3.And(rank > 0, rank >= _FIRST_MARKED.z)
+    return z3.And(rank > 0, rank >= terms.lift(_FIRST_MARKED))
 
 
 def _rest(rank: Any) -> Any:
@@ -84,14 +84,14 @@ def _rest(rank: Any) -> Any:
 def is_marked(data: bytes) -> bool:
     """Whether a string begins with a configuration."""
     if now.is_symbolic:
-        return cast("bool", terms.make(Bool, _is_marked, data))
+        return terms.make(Bool, _is_marked, data)
     return members_in(data) is not None
 
 
 def rest_of(data: bytes) -> bytes:
     """A string without its configuration. No second one follows the first."""
     if now.is_symbolic:
-        return cast("bytes", terms.make(Bytes, _rest, data))
+        return terms.make(Bytes, _rest, data)
     return without_members(data)
 
 
@@ -140,7 +140,7 @@ class Encoding:
     def agree(self, a: bytes | Members, b: bytes | Members) -> bool:
         """Whether two configurations have the same groups."""
         if now.is_symbolic:
-            return cast("bool", terms.make(Bool, _agree, a, b))
+            return terms.make(Bool, _agree, a, b)
         return are_equal(self.groups(a), self.groups(b))
 
     def in_force(self, data: bytes) -> bytes:

@@ -130,7 +130,7 @@ def rows_in(table: Configurations | AnyConfigurations) -> Rows:
 
         def read(index: int) -> bytes:
             now.path.note("", index)
-            return cast("bytes", terms.make(Bytes, _at_row, term, index))
+            return terms.make(Bytes, _at_row, term, index)
 
         return Rows(read, first, last)
     indexes, members, latest = table._indexes, table._members, table.latest
@@ -142,7 +142,7 @@ def rows_in(table: Configurations | AnyConfigurations) -> Rows:
 
 
 def _at_row(term: Any, index: Any) -> Any:
-    return direct.substituted(term, _ROW.z, index)
+    return direct.substituted(term, terms.lift(_ROW), index)
 
 
 def checked_rows(table: Configurations | AnyConfigurations) -> Rows:

@@ -107,7 +107,7 @@ def _itself(rank: object) -> object:
 
 def string_in(term: Term) -> bytes:
     """The marked string whose rank an object is."""
-    return cast("bytes", terms.make(terms.Bytes, _itself, term))
+    return terms.make(terms.Bytes, _itself, term)
 
 
 @dataclass
