@@ -40,12 +40,14 @@ class Environment:
         self.assigned: set[str] = set()
         """The names that an assignment has set so far, even if their block has ended."""
         self.entries: dict[str, ir.Expr] = {}
-        """`for x in sequence` binds a position. This is the entry that x stands for, by the unique
-        form of x.
+        """The entry that x stands for in `for x in sequence`, by the unique form of x.
+
+        The loop itself binds a position.
         """
         self.refused: dict[str, SpecError] = {}
-        """Expressions that a refused line would have defined or shown not to be None, by their
-        text. Their use is no new error.
+        """Expressions that a refused line would have defined or shown not to be None, as text.
+
+        Their use is no new error.
         """
 
     @contextmanager

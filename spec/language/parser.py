@@ -80,8 +80,9 @@ class Definitions:
         self.shared_maps: dict[ir.Place, str] = {}
         """The assignments that give a variable a map without a copy, each with the map's name."""
         self.errors: list[SpecError] = []
-        """What the language refuses. The parser goes on behind it where this cannot lead to further
-        errors.
+        """What the language refuses.
+
+        The parser goes on after a refusal if that cannot lead to further errors.
         """
         self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
         self._replaced: dict[Definition, str] = {}

@@ -65,12 +65,11 @@ class Protocol:
     scope_ladder: ClassVar[tuple[Rung, ...]] = ()
     """The scopes of `check --thorough`, each with the rules that it is the first to test."""
     default_reductions: ClassVar[frozenset[str]] = frozenset()
-    """The reductions that the command line uses unless told otherwise: `symmetry`, `eager`, both or
-    neither.
-    """
+    """The command line's default reductions: `symmetry`, `eager`, both or neither."""
     leaves_out: ClassVar[str] = ""
-    """Parts of the real protocol that the spec does not have; every good verdict names them as not
-    covered.
+    """Parts of the real protocol that the spec does not have.
+
+    Every good verdict names them as not covered.
     """
     order: ClassVar[tuple[type, ...]] = ()
     """For a proof: the sorts from the highest to the lowest; functions lead down."""
@@ -97,13 +96,15 @@ class Protocol:
     dropped_switches: ClassVar[tuple[str, ...]] = ()
     """For a variant: switches of a base class that are always off."""
     counting_facts: ClassVar[tuple[str, ...]] = ()
-    """For a proof: helpers that are true for all configurations and sets. The prover shows them by
-    counting.
+    """For a proof: helpers that are true for all configurations and sets.
+
+    The prover shows them by counting.
     """
 
     is_variant: ClassVar[bool] = False
-    """Whether the class may replace the actions of its base class:
-    `class Careless(Raft, variant=True)`.
+    """Whether the class may replace the actions of its base class.
+
+    `class Careless(Raft, variant=True)` sets it.
     """
 
     def __init_subclass__(cls, variant: bool = False) -> None:

@@ -53,9 +53,7 @@ class Proposers(Protocol):
     weakly_fair = ("promise(a, p)", "propose(p)", "accept(a, p)", "begin(p)", "choose_leader")
 
     answer: Map[tuple[Acceptor, Proposer], Answer]
-    """What each acceptor has done for each proposer's present ballot.
-    REFUSED: it has promised a higher one.
-    """
+    """What each acceptor did for each proposer's present ballot; REFUSED if it promised higher."""
     proposed: Map[Proposer, bool]
     """Whether the proposer has sent its value in its present ballot (phase 2a)."""
     newer: Map[tuple[Proposer, Proposer], bool]

@@ -85,9 +85,7 @@ class DeployedRaft(RaftWithReads):
     )
 
     snapshot_index: Map[Node, Index]
-    """Up to where a snapshot stands for the node's log, on stable storage;
-    0 where there is none.
-    """
+    """The last index of the node's snapshot, on stable storage; 0 if it has none."""
 
     counted: Volatile[Map[Node, Index]]
     """On leaders: the highest entry of which a commit needed the node's own copy, 0 if none did."""

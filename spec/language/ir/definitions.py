@@ -241,14 +241,16 @@ class ProtocolIR:
     constants: tuple[tuple[str, str], ...] = ()
     """The name and the description of each number that the scope sets."""
     named_elements: tuple[Const | Constant, ...] = ()
-    """The elements that the spec names by their numbers, as in `Term(3)`; 0 aside, which every
-    scope has.
+    """The elements that the spec names by their numbers, as in `Term(3)`.
+
+    Element 0 is left out, because every scope has it.
     """
     lane: tuple[str, SortType] | None = field(default=None, compare=False)
     """The method that sums up an element of a sort, each of which is a lane of a counterexample."""
     switches: tuple[tuple[str, str], ...] = field(default=(), compare=False)
-    """The name and the description of each switch. Only the IR of a class reads them
-    (`switches.py`).
+    """The name and the description of each switch.
+
+    Only the IR of a class reads them (`switches.py`).
     """
     counting_facts: tuple[Helper, ...] = field(default=(), compare=False)
     """For a proof: helpers that are true for all configurations and sets."""

@@ -17,8 +17,9 @@ Set = frozenset
 """`Set[T]`: an immutable set; `self.sent |= {message}` adds to a set variable."""
 
 Quorum = frozenset
-"""`Quorum[Node]` as an action's parameter: ranges over the minimal quorums of the sort's quorum
-system. `class Electing(Quorum[Node])` declares a kind of quorum.
+"""A parameter of type `Quorum[Node]` ranges over the minimal quorums of the sort.
+
+`class Electing(Quorum[Node])` declares a kind of quorum.
 """
 
 if TYPE_CHECKING:
@@ -46,16 +47,19 @@ else:
     """Channels that may deliver their messages in any order."""
 
 Constant: TypeAlias = Annotated[int, "constant"]
-"""`f: Constant` in a protocol's class body: a plain number that the scope sets, as in
-`Scope(node=4, f=1)`. A spec reads it as `self.f`.
+"""`f: Constant` in a protocol's class body declares a plain number.
+
+The scope sets it, as in `Scope(node=4, f=1)`. A spec reads it as `self.f`.
 """
 
 Switch: TypeAlias = Annotated[bool, "switch"]
-"""`leases: Switch` in a protocol's class body: `self.leases` is false unless the scope has
-`leases=1`.
+"""`leases: Switch` in a protocol's class body declares a switch.
+
+`self.leases` is false unless the scope has `leases=1`.
 """
 
 Channels: TypeAlias = Map[K, Seq[ChannelSlot, T]]
-"""`Channels[Node, M]`: a FIFO channel to each node. `Channels[tuple[Node, Node], M]`: one from each
-node to each node. All are empty at first.
+"""`Channels[Node, M]` has a FIFO channel to each node.
+
+`Channels[tuple[Node, Node], M]` has one from each node to each node. All are empty at first.
 """

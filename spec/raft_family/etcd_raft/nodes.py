@@ -61,9 +61,7 @@ class EtcdNodes(Protocol):
     config: Volatile[Map[Node, Config]]
     """The members, by the entries that it has applied."""
     applied: Volatile[Map[Node, Index]]
-    """The last change of members that it has applied,
-    or the position of the configuration it began with.
-    """
+    """The position of the node's last applied change of members, or of its first configuration."""
     handed_out: Volatile[Map[Node, Index]]
     """The application was given the entries up to here to apply."""
     role: Volatile[Map[Node, Role]]
@@ -93,9 +91,7 @@ class EtcdNodes(Protocol):
     progress: Volatile[Map[tuple[Node, Node], Progress]]
     """On leaders: how entries are sent to each member."""
     pending_snapshot: Volatile[Map[tuple[Node, Node], Index]]
-    """On leaders: the last entry of the snapshot that was sent to each member, while it waits for
-    it.
-    """
+    """On leaders: the last entry of the snapshot that each member is still waiting for."""
     pending_change: Volatile[Map[Node, Index]]
     """On leaders: no other change is proposed before this position is applied."""
 
@@ -107,8 +103,9 @@ class EtcdNodes(Protocol):
     unwritten: Map[Node, Slot]
     """How many writes a node has in its queue."""
     known_commits: Set[KnownCommit]
-    """Commit indices that a node may find on its disk with what it holds or will hold:
-    any of those handed over with it.
+    """The commit indices that a node may find on its disk.
+
+    A finished or queued write may have any of those that were handed over with it.
     """
 
     # Messages: made, waiting for a disk, on their way.
