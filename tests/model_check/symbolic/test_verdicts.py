@@ -14,7 +14,13 @@ import pytest
 from ionian.model_check.symbolic.code import calls
 from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.campaign import prove_all
-from ionian.model_check.symbolic.proving.obligations import Obligation, Settings, Subject, call
+from ionian.model_check.symbolic.proving.obligations import (
+    Invariant,
+    Obligation,
+    Settings,
+    Subject,
+    call,
+)
 from ionian.model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
 from ionian.model_check.symbolic.values.lists import length
 from ionian.model_check.symbolic.values.run import now
@@ -94,6 +100,14 @@ def prove(tmp_path):
             return prove_all(load, settings)
 
     return prove
+
+
+@pytest.mark.parametrize("collect", [list, iter, tuple])
+def test_each_fact_of_a_clause_is_claimed(prove, collect):
+    """As a single fact, a tuple would be true whatever it holds."""
+    invariant = Invariant()
+    invariant.clause()(lambda tally: collect([tally.count >= 0, tally.count < 5]))
+    assert prove(partial(subject, invariant.claim)).verdict == "refuted"
 
 
 def test_a_correct_program_is_proved(prove):
