@@ -69,6 +69,9 @@ class Instance:
 
     def __init__(self, protocol: Protocol, predicates: Sequence[Predicate]) -> None:
         self.protocol = protocol
+        # A cache on the class would keep every circuit until the process ends.
+        self.quorums = functools.cache(self._quorums)
+        self.table = functools.cache(self._table)
         self.encoder = _RecordingEncoder(protocol)
         self.circuit = self.encoder.circuit
         arbitrary = Arbitrary(self.encoder, 0)
@@ -90,8 +93,7 @@ class Instance:
         """The number of elements of a sort."""
         return self.encoder.domains.size(sort)
 
-    @functools.cache  # noqa: B019  # an instance lives as long as its search
-    def quorums(self, sort: SortType) -> list[list[int]]:
+    def _quorums(self, sort: SortType) -> list[list[int]]:
         """The members of each smallest quorum."""
         return Evaluator(self.encoder.algebra, self.before).quorums(sort)
 
@@ -100,8 +102,7 @@ class Instance:
         true, undefined = self.encoder.holds(prop, *states)
         return self.circuit.both(true, -undefined)
 
-    @functools.cache  # noqa: B019  # as above
-    def table(self, predicate: Predicate, *, after: bool) -> Numbers:
+    def _table(self, predicate: Predicate, *, after: bool) -> Numbers:
         """The literals of a predicate's facts before the step or after it, by their elements."""
         element = self.encoder.domains.element
         shape = [self.size(sort) for sort in predicate.sorts]

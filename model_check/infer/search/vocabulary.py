@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -35,13 +34,15 @@ class Vocabulary:
     def __init__(self, literals: Sequence[Literal], variables: Sequence[Variable]) -> None:
         self.literals, self.variables = list(literals), list(variables)
         self._positive = np.array([literal.positive for literal in literals], dtype=np.bool_)
+        self._layouts: dict[Instance, tuple[Numbers, Numbers]] = {}
 
     def values(self, point: Point, choices: Numbers) -> np.typing.NDArray[np.bool_]:
         """The literals' truth values in a state: one row for each row of elements in `choices`."""
-        first, strides = self._layout(point.instance)
+        if point.instance not in self._layouts:
+            self._layouts[point.instance] = self._layout(point.instance)
+        first, strides = self._layouts[point.instance]
         return np.equal(point.facts[first + choices @ strides], self._positive)
 
-    @functools.cache  # noqa: B019  # a vocabulary lives as long as its search
     def _layout(self, instance: Instance) -> tuple[Numbers, Numbers]:
         """A literal's fact has the number `first`, plus a stride for each variable's element."""
         first = np.zeros(len(self.literals), dtype=np.intp)
