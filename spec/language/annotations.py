@@ -211,12 +211,13 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
 
 
 def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
-    tuple_key = (
+    parts = [node]
+    if (
         isinstance(node, ast.Subscript)
         and isinstance(node.slice, ast.Tuple)
         and _resolve(source, node.value) is tuple
-    )
-    parts = node.slice.elts if tuple_key else [node]  # type: ignore[attr-defined]  # checked in the line above
+    ):
+        parts = node.slice.elts
     keys = []
     for part in parts:
         key = read_type(source, part)

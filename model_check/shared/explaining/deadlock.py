@@ -90,11 +90,11 @@ def _need(protocol: Protocol, state: State, action: ir.Action) -> tuple[str, str
     if not refusals:
         # Only a set of the state can be empty.
         sets = [
-            b
+            b.domain.set.variable
             for b in action.parameters
             if isinstance(b.domain, ir.SetDomain) and isinstance(b.domain.set, ir.Read)
         ]
-        return action.name, " and ".join(f"a member of {b.domain.set.variable}" for b in sets)  # type: ignore[attr-defined]  # filtered above
+        return action.name, " and ".join(f"a member of {name}" for name in sets)
     furthest = max(refusals, key=lambda r: int(r.place.rpartition(":")[2]))
     values = ", ".join(f"{name} = {value}" for name, value in furthest.values)
     return str(furthest.step), furthest.conjunct + (f"  ({values})" if values else "")

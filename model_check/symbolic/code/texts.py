@@ -31,8 +31,8 @@ _IN_A_RECORD = {"message", "asctime", *vars(logging.makeLogRecord({}))}
 
 def is_plain(value: object) -> bool:
     """Whether a value is a number, a text or a tuple of such, with no model in it."""
-    if type(value) in (tuple, frozenset):
-        return all(map(is_plain, value))  # type: ignore[call-overload]  # checked above
+    if type(value) is tuple or type(value) is frozenset:
+        return all(map(is_plain, value))
     return value is None or type(value) in (int, bool, str, bytes, float, range, type)
 
 

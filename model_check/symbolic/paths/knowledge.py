@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable
 from dataclasses import dataclass, field, fields
 from functools import partial
 from typing import Any, NamedTuple
@@ -47,7 +47,7 @@ class Knowledge:
     inputs: dict[str, Term] = field(default_factory=dict)
     functions: dict[str, Function] = field(default_factory=dict)
     wishes: list[Wish] = field(default_factory=list)
-    marks: list[tuple[Hashable, bool]] = field(default_factory=list)
+    marks: list[tuple[tuple[str, int], bool]] = field(default_factory=list)
     """Blocks that this path may be the first to reach, each with its condition."""
     tallies: list[Tally] = field(default_factory=list)
     """What the code has counted in a cluster of any size, in the order of time."""
@@ -119,8 +119,8 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
     return found
 
 
-def _by_block(way: Knowledge) -> dict[Hashable, bool]:
-    found: dict[Hashable, bool] = {}
+def _by_block(way: Knowledge) -> dict[tuple[str, int], bool]:
+    found: dict[tuple[str, int], bool] = {}
     for block, when in way.marks:
         found[block] = any_of(found.get(block, False), when)
     return found

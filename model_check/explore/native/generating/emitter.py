@@ -36,7 +36,7 @@ class Writer:
     def __init__(self, layout: Layout) -> None:
         self.layout = layout
         self.lines: list[str] = []
-        self.tables: dict[str, list[int]] = {}
+        self.tables: dict[str, list[int] | list[list[int]]] = {}
         self.field_masks: dict[tuple[Type, str], str] = {}
         """The name of the table for each field of a record. Two records may have one name."""
         self.places: list[ir.Place] = []

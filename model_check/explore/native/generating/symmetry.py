@@ -337,7 +337,7 @@ class Orbit:
         loops = ExitStack()
         for i, sort in enumerate(self.sorts[1:], 1):
             orders = [list(p) for p in itertools.permutations(range(self.layout.size(sort)))]
-            self.writer.tables[f"PERMS_{i}"] = orders  # type: ignore[assignment]  # a table of rows
+            self.writer.tables[f"PERMS_{i}"] = orders
             loops.enter_context(self.writer.block(f"for i{i} in range({len(orders)}):"))
             self.writer.line(f"p{i} = PERMS_{i}[i{i}]")
         return loops
