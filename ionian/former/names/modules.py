@@ -17,6 +17,7 @@ def _from(module: str, names: str) -> dict[str, str]:
     return {former: f"{module}:{present or former}" for former, _, present in pairs}
 
 
+_ETCD = "ionian.spec.raft_family.etcd_raft"
 _NATIVE = "model_check.explore.native"
 _BEHAVIOUR, _SHARED = "model_check.behaviour", "model_check.shared"
 _LANGUAGE, _SYMBOLIC = "ionian.spec.language", "ionian.model_check.symbolic"
@@ -273,9 +274,9 @@ RENAMED = {
     "ionian.serve.start.identity": {"FILE": "ionian.serve.start.flags:IDENTITY_FILE"},
     "ionian.shipped_proofs": _from("ionian.shipped_proofs.progress", "SHIPPED find_progress"),
     f"{_LANGUAGE}.checks": {"where_turns_meet": ":order_dependent"},
-    "ionian.spec.raft_family.etcd_raft": _from(
-        "ionian.spec.raft_family.etcd_raft.protocol", "EtcdRaft"
-    ),
+    _ETCD: _from(f"{_ETCD}.protocol", "EtcdRaft"),
+    f"{_ETCD}.nodes": {"EtcdNodes": f"{_ETCD}.disks:EtcdDisks"},
+    f"{_ETCD}.replication": {"EtcdReplication": f"{_ETCD}.members:EtcdMembers"},
 }
 """The former names in a present module. Each is now `module:name`, or `:name` in the same one.
 

@@ -40,12 +40,14 @@ is appended. Four rules make the later moment safe:
 3. A node that knows of a committed change applies it before it starts an election.
 4. When a leader sends a commit index with an entry, the follower writes both together.
 
-The modules:
+Each module from `nodes.py` on has a class, which the next one extends:
 
 - `records.py`: sorts and messages.
-- `nodes.py`: the state, elections and disks.
-- `replication.py`: logs, members and snapshots; extends `nodes.py`.
-- `protocol.py`: `EtcdRaft`: properties, witnesses and bounds on a search; extends `replication.py`.
+- `nodes.py`: the state, elections and terms.
+- `disks.py`: writes and restarts.
+- `replication.py`: logs and commits.
+- `members.py`: membership changes and snapshots.
+- `protocol.py`: `EtcdRaft`: properties, witnesses and bounds on a search.
 
 - A message is one record with a kind, as in the library and its traces. One record for each kind,
   as in `spec/raft.py`, would need twenty sets: seven kinds, each made, waiting or sent.

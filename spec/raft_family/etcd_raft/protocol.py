@@ -6,11 +6,11 @@ They say what must hold, what must be possible, and what bounds a search.
 from __future__ import annotations
 
 from ionian.spec.language import Scope, Set, action_property, constraint, invariant, lane, witness
+from ionian.spec.raft_family.etcd_raft.members import EtcdMembers
 from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Role
-from ionian.spec.raft_family.etcd_raft.replication import EtcdReplication
 
 
-class EtcdRaft(EtcdReplication):
+class EtcdRaft(EtcdMembers):
     """Raft as in etcd's library, with membership changes, snapshots and writes to disk."""
 
     # One node by itself: with several, a search ends only within bounds.
