@@ -104,6 +104,8 @@ def _is_tested_by_helper(name: str, body: list[ir.Statement]) -> bool:
 
 def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> None:
     """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
+    if not definitions.shared_maps:
+        return
     writes = [
         s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)
     ]

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import ast
 import copy
+import inspect
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from types import CellType, CodeType, FunctionType
@@ -46,8 +47,8 @@ def avoid_clashes(cls: type, read: Callable[..., None]) -> None:
 
 
 def _holders(cls: type) -> list[type]:
-    protocols = (owner for owner in cls.__mro__ if hasattr(owner, "__reading__"))
-    return [owner for owner in protocols if vars(owner).get("optional_parts")]
+    owners = (owner for owner in cls.__mro__ if vars(owner).get("optional_parts"))
+    return [owner for owner in owners if inspect.getattr_static(owner, "__reading__", None)]
 
 
 def _members(cls: type) -> set[str]:
@@ -64,7 +65,7 @@ def _names_of_parts(cls: type) -> set[str]:
 
 
 def _names_in(protocol: ir.ProtocolIR) -> set[str]:
-    nodes = ir.walk_all((protocol.init, *protocol.actions, *protocol.properties))
+    nodes = ir.walk_once((protocol.init, *protocol.actions, *protocol.properties))
     return {
         *(name for name, _ in protocol.switches),
         *(variable.name for variable in protocol.variables),

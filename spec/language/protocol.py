@@ -26,6 +26,7 @@ from ionian.spec.language.errors import (
     short_path,
 )
 from ionian.spec.language.ladder import Rung
+from ionian.spec.language.live.chapters import is_unread, read_on_request
 from ionian.spec.language.live.marks import generated
 from ionian.spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
 from ionian.spec.language.live.witness import compare, compare_instance
@@ -107,13 +108,16 @@ class Protocol:
     `class Careless(Raft, variant=True)` sets it.
     """
 
-    def __init_subclass__(cls, variant: bool = False) -> None:
+    def __init_subclass__(cls, variant: bool = False, chapter: bool = False) -> None:
         if isinstance(vars(cls).get("ir"), tree.ProtocolIR):
             return  # derived from a spec by a program
         cls.is_variant = variant
         type.__setattr__(cls, "__line__", running_line(cls.__module__))
         avoid_clashes(cls, _read)
-        _read(cls)
+        if chapter and cls.__module__.startswith("ionian.proofs."):
+            read_on_request(cls, _read)
+        else:
+            _read(cls)
 
     def __init__(
         self,
@@ -399,7 +403,7 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
         reading is None or cls.ir is not reading.ir
     ):
         return  # derived from a spec by a program
-    if reading is None or reading.is_outdated(cls):
+    if reading is None or is_unread(cls) or reading.is_outdated(cls):
         _read(cls)
         clear_caches()
     compare(cls, Protocol, reading_of(cls))

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.live.chapters import is_unread
 from ionian.spec.language.live.clashes import calls_super
 from ionian.spec.language.live.functions import Definition
 from ionian.spec.language.live.reading import reading_of, until_read_again
@@ -38,7 +39,7 @@ def specs_of(proof: type[Protocol]) -> list[type[Protocol]]:
     classes = [cls for cls in proof.__mro__ if issubclass(cls, Protocol) and cls is not Protocol]
     # A spec may have lemmas of its own. It is still the spec, if it is where the protocol begins.
     roots = [cls for cls in classes if not any(base in classes for base in cls.__mro__[1:])]
-    specs = [cls for cls in classes if not _lemmas(cls)]
+    specs = [cls for cls in classes if not is_unread(cls) and not _lemmas(cls)]
     specs += [root for root in roots if _lemmas(root) and _lemmas(proof) - _lemmas(root)]
     return specs
 

@@ -13,7 +13,7 @@ from ionian.spec.language import Set, lemma
 from ionian.spec.raft import Node, Role
 
 
-class DeployedCommits(DeployedConfigurations):
+class DeployedCommits(DeployedConfigurations, chapter=True):
     """Lemmas about counts, winners and commits."""
 
     def has_reason(self, b: Index) -> bool:

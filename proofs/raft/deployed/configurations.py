@@ -25,7 +25,7 @@ def may_follow(old: Configuration, new: Configuration) -> bool:
     return keeps_joint_order(old, new) and is_small(old, new)
 
 
-class DeployedConfigurations(DeployedLogs):
+class DeployedConfigurations(DeployedLogs, chapter=True):
     """Facts about quorums, and lemmas about the configurations in logs."""
 
     counting_facts = ("quorums_intersect", "neighbours_meet")

@@ -23,7 +23,7 @@ class Count:
     end: Index
 
 
-class DeployedHistory(RaftProof, DeployedRaft):
+class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
     """DeployedRaft with the history and the lemmas of Raft, and more history."""
 
     # `vote_in_silence`, `share_snapshot` and changing quorums make these false.

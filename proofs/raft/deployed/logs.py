@@ -13,7 +13,7 @@ from ionian.spec.language import lemma
 from ionian.spec.raft import Node, Role
 
 
-class DeployedLogs(DeployedHistory):
+class DeployedLogs(DeployedHistory, chapter=True):
     """Lemmas about terms, logs and intact entries."""
 
     # --- Elections

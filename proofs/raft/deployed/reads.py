@@ -12,7 +12,7 @@ from ionian.spec.language import History, Map, action, lemma
 from ionian.spec.raft import Node, Role
 
 
-class DeployedReads(DeployedCommits):
+class DeployedReads(DeployedCommits, chapter=True):
     """Lemmas about ReadIndex and leases."""
 
     successor: History[Map[Node, Term]]

@@ -13,7 +13,7 @@ from ionian.spec.raft import Leadership, Node, Role
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
-class FactsForTheCode(DurableReads):
+class FactsForTheCode(DurableReads, chapter=True):
     """What holds for a node, and for every message that can reach it."""
 
     optional_parts = DurableRaft.optional_parts

@@ -9,7 +9,7 @@ from ionian.spec.raft import Node
 from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
 
 
-class DurableHistory(DeployedRaftProof, DurableRaft):
+class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
     """DurableRaft with the history of DeployedRaft. A crash takes back what was not written."""
 
     optional_parts = DurableRaft.optional_parts

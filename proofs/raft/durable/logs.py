@@ -13,7 +13,7 @@ from ionian.spec.raft import Node, Role
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
-class DurableLogs(DurableVotes):
+class DurableLogs(DurableVotes, chapter=True):
     """Lemmas about logs and acknowledgements in memory, in the Ready and on the disk."""
 
     optional_parts = DurableRaft.optional_parts

@@ -17,7 +17,7 @@ from ionian.spec.raft import Leadership, Node, Role
 from ionian.spec.raft_family.durable_raft import DurableRaft, Probe
 
 
-class DurableReads(DurableLogs):
+class DurableReads(DurableLogs, chapter=True):
     """Lemmas about ReadIndex and leases."""
 
     optional_parts = DurableRaft.optional_parts

@@ -8,7 +8,7 @@ from ionian.spec.raft import Node, Role
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 
-class DurableVotes(DurableHistory):
+class DurableVotes(DurableHistory, chapter=True):
     """Lemmas about terms and votes in memory, in the Ready and on the disk."""
 
     optional_parts = DurableRaft.optional_parts

@@ -99,13 +99,18 @@ def reads(*nodes: object) -> set[str]:
 
 def written(node: object) -> set[str]:
     """The variables that an action or a statement changes, directly or in a procedure."""
-    return {item.variable for item in walk(node) if isinstance(item, (Store, Insert, Remove))}
+    if isinstance(node, Expr):
+        return set()
+    if isinstance(node, (Store, Insert, Remove)):
+        return {node.variable}
+    parts = node.procedure.body if isinstance(node, Perform) else children(node)
+    return {name for part in parts for name in written(part)}
 
 
 def may_lack_value(*nodes: object) -> bool:
     """Whether some nodes, or their helpers, may evaluate an expression without a value."""
     partial = (e.Unwrap, e.At, e.Slice, e.Splice, e.Extend, e.Part, e.ExtremumOver)
-    return any(isinstance(item, partial) or may_pass_end(item, "-") for item in walk_all(nodes))
+    return any(isinstance(item, partial) or may_pass_end(item, "-") for item in walk_once(nodes))
 
 
 def may_leave_scope(*nodes: object) -> bool:
@@ -203,5 +208,5 @@ def sorts_with_subsets(protocol: ProtocolIR) -> frozenset[str]:
 
 
 def _sorts_of(protocol: ProtocolIR, *kinds: type[Any]) -> frozenset[str]:
-    nodes: list[Any] = walk_all((protocol.init, *protocol.actions, *protocol.properties))
+    nodes: list[Any] = walk_once((protocol.init, *protocol.actions, *protocol.properties))
     return frozenset(n.sort.name for n in nodes if isinstance(n, kinds))

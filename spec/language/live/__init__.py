@@ -10,6 +10,7 @@ that each was compiled from.
 - `clashes.py`: refuses a class in which a clash of names would drop a part of the spec.
 - `reading.py`: the objects that an IR was made from. If one is replaced, the class is read again.
 - `snapshots.py`: the same for fixed sets and tables, which may change in place.
+- `chapters.py`: the chapters of a shipped proof are read only on request.
 - `witness.py`: compares the IR with the live class before any engine runs. It does not use
   `members.py`, so a mistake there ends in a refusal, and not in a wrong verdict.
 - `value_classes.py`: the same for sorts, enumerations and records.
