@@ -19,6 +19,7 @@ Targets and comparisons with an earlier release are only printed:
 Also in this folder:
 
 - `latency.py`: the output in docs/simulate-a-cluster.md.
+- `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
 - `inference/`: specs for `prove --suggest`.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`, `machines.py`: tables, targets and `--write`.

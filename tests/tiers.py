@@ -21,6 +21,7 @@ _INSIDERS = (
     "tests/conformance/planted/quoting.py",
     "tests/conformance/paxos/test_paxos.py",
     "tests/conformance/raft/test_comparison.py",
+    "tests/benchmarks/test_mutation.py",
     "tests/ionian/cli/test_prove_impl.py",
     "tests/ionian/shipped_proofs/test_rule_cards.py",
 )

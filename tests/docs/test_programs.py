@@ -22,6 +22,7 @@ SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 QUICK = ["", ".commands checks", ".commands proofs", ".implementation"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
+    "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
     "-m ionian.generate.ledger FILE": (
         "-m ionian.generate.ledger examples/protocols/fenced_lock_proof.py"
     ),
@@ -76,6 +77,8 @@ def checkout(tmp_path):
 @pytest.mark.long
 @pytest.mark.parametrize("program", sorted(PROGRAMS - ELSEWHERE))
 def test_a_program_works(program, checkout):
+    if ".mutation" in program:
+        pytest.importorskip("mutmut", reason="needs pip install -e '.[mutation]'")
     if program.endswith(".tlc") and JAR not in os.environ:
         pytest.skip(NO_TLC)
     command = [sys.executable, *shlex.split(SMALLER.get(program, program))]
@@ -84,6 +87,10 @@ def test_a_program_works(program, checkout):
         command, cwd=checkout, env=settings, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stdout + done.stderr
+    results = "benchmarks/mutation/results.json"
+    assert (checkout / results).read_text() == (ROOT / results).read_text(), (
+        "a small run loses nothing"
+    )
 
 
 @pytest.mark.long

@@ -1,0 +1,10 @@
+"""Which mechanical changes of `impl/raft` does `ionian refine impl raft` find?
+
+Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
+
+- `sample.py`: a seeded sample of all mutants that mutmut makes.
+- `trial.py`: the runs of the command for one mutant, up to the first divergence.
+- `__main__.py`: goes through the sample, and makes the table.
+- `results.json`: the result for each mutant. A run goes on from there; `--again` begins anew.
+- `survivors.toml`: the class of each survivor, with its reason. They are model-labelled.
+"""
