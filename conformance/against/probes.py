@@ -141,15 +141,18 @@ class Probes:
         return self._linked(compile(self._trees[file, small], path, "exec", dont_inherit=True))
 
     def prepare(self, file: str, module: ModuleType) -> None:
-        """Find the functions of an imported file.
+        """Find the functions of a file that has just been imported.
 
         A function that is not the one in the file gets no probes, so its targets stay unreached.
         """
-        self.prepare_all({file: module})
+        self._find_functions({file: module})
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
-        """The same for several files."""
+        """The same for several files, whenever they were imported."""
         gc.unfreeze()  # a frozen function would get no mark, so no tape would seem to enter it
+        self._find_functions(modules)
+
+    def _find_functions(self, modules: Mapping[str, ModuleType]) -> None:
         # This also finds the functions that only a table, a property or a closure holds.
         functions = [f for f in gc.get_objects() if type(f) is FunctionType]
         for file, module in modules.items():
