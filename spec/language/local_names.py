@@ -31,20 +31,30 @@ def names_set_by(node: ast.stmt) -> list[str]:
     match node:
         case ast.Assign(targets=[ast.Name(id=name)]):
             return [name]
-        case ast.If(body=then, orelse=otherwise) if not any(map(_receives, ast.walk(node))):
-            left, right = ([*map(names_set_by, branch)] for branch in (then, otherwise))
-            if all((*left, *right)) and _are_distinct(left) and _are_distinct(right):
-                return sorted(set[str]().union(*left) & set[str]().union(*right))
+        case ast.If(test=test, body=then, orelse=otherwise):
+            # Each link of a chain of `elif` asks again, so the rest is read only if it matters.
+            if (first := _names_set_in(then)) and not _receives(test):
+                return sorted(first & _names_set_in(otherwise))
     return []
 
 
-def _are_distinct(groups: list[list[str]]) -> bool:
-    return len(set[str]().union(*groups)) == sum(map(len, groups))
+def _names_set_in(branch: list[ast.stmt]) -> set[str]:
+    """Empty if the branch does something else, or sets a name twice."""
+    found: set[str] = set()
+    for statement in branch:
+        names = names_set_by(statement)
+        if not names or found.intersection(names):
+            return set()
+        if isinstance(statement, ast.Assign) and _receives(statement.value):
+            return set()
+        found.update(names)
+    return found
 
 
-def _receives(node: ast.AST) -> bool:
-    """Whether a call takes a message out of a channel."""
-    return isinstance(node, ast.Call) and ast.unparse(node.func).endswith(".receive")
+def _receives(value: ast.expr) -> bool:
+    """Whether an expression takes a message out of a channel."""
+    calls = (node for node in ast.walk(value) if isinstance(node, ast.Call))
+    return any(ast.unparse(call.func).endswith(".receive") for call in calls)
 
 
 def _sets_to_nothing(node: ast.stmt) -> bool:
