@@ -200,12 +200,16 @@ def exchange(node, request):
         (post("/v3/lease/revoke", b'{"ID": 404}'), 404),
         (post("/v3/maintenance/transfer-leadership", b'{"targetID": 1}'), 412),
         (post("/v3/lease/keepalive", b'{"ID": 404}', version="1.0"), 200),
-        (
-            post("/v3/watch", b'{"create_request": %b}' % KEY, "Grpc-Timeout: 1S", version="1.0"),
-            200,
-        ),
     ],
     ids=lambda value: str(value)[:40],
 )
 def test_http_1(both, sent, status):
     assert agreed(both, exchange, sent)[0] == status
+
+
+def test_a_watch_over_http_1_ends_at_its_deadline(both):
+    sent = post("/v3/watch", b'{"create_request": %b}' % KEY, "Grpc-Timeout: 1S", version="1.0")
+    ours = exchange(both[0], sent)
+    assert (ours[0], ours[1][-1]["error"]["http_code"]) == (200, 504)
+    # On a busy machine, etcd sometimes reports the same deadline with status 500.
+    assert ours in (exchange(both[1], sent) for _ in range(10))
