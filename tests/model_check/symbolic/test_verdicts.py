@@ -110,6 +110,14 @@ def test_each_fact_of_a_clause_is_claimed(prove, collect):
     assert prove(partial(subject, invariant.claim)).verdict == "refuted"
 
 
+@pytest.mark.parametrize("value", [0, None])
+def test_a_clause_may_end_in_any_false_value(value):
+    """So does `a and b`."""
+    invariant = Invariant()
+    invariant.clause()(lambda _: value)
+    assert [fact for _, fact in invariant.facts(None)] == [value]
+
+
 def test_a_correct_program_is_proved(prove):
     proof = prove()
     assert (proof.verdict, bool(proof)) == ("proved", True)
