@@ -6,6 +6,8 @@ from pathlib import Path
 
 from ionian.folders import folder_of
 from ionian.spec.language import Protocol
+from ionian.spec.language.live.chapters import is_unread
+from ionian.spec.language.source import class_text
 
 RECORDS = folder_of("proofs").resolve() / "_records"
 """The ledgers of the shipped proofs lie here, out of the reader's way."""
@@ -13,7 +15,7 @@ RECORDS = folder_of("proofs").resolve() / "_records"
 
 def record_of(protocol: type[Protocol], ending: str) -> Path:
     """A file that belongs to a proof. A user's lies beside it: `lock.ledger.json` for `lock.py`."""
-    file = Path(protocol.ir.place.file)
+    file = Path(class_text(protocol).source.file if is_unread(protocol) else protocol.ir.place.file)
     if not file.resolve().is_relative_to(RECORDS.parent):
         return file.with_suffix(ending)
     parts = file.resolve().relative_to(RECORDS.parent).with_suffix("").parts

@@ -457,7 +457,8 @@ def _read(cls: type[Protocol]) -> None:
             raise reading.ir.place.error(
                 f"the scope would have a sort and a constant called `{name}`; rename one of the two"
             )
-        if name not in vars(cls):
+        # A new member of a chapter would outdate the classes that extend it already.
+        if name not in (dir(cls) if is_unread(cls) else vars(cls)):
             setattr(cls, name, _constant(name))
     for name in (*cls.dropped_switches, *not_taken_over(cls)):
         setattr(cls, name, property(generated(lambda _: False)))

@@ -6,6 +6,7 @@ import sys
 import pytest
 
 PROGRAM = """
+from ionian.model_check.prove.needs import Needs
 from ionian.model_check.shared.verdicts.redefined import redefinitions, specs_of
 from ionian.proofs.raft.durable.proof import DurableRaftProof as Proof
 from ionian.spec.language.live.chapters import is_unread
@@ -13,6 +14,7 @@ from ionian.spec.language.protocol import refresh
 
 refresh(Proof)
 before = Proof.ir, Proof.theorems, specs_of(Proof), redefinitions(Proof)
+assert Needs(Proof).outcomes
 chapters = list(filter(is_unread, Proof.__mro__))
 assert len(chapters) == 10, chapters
 refresh(chapters[0])
@@ -20,6 +22,7 @@ assert not is_unread(chapters[0])
 assert [chapter.ir.name for chapter in chapters] == [chapter.__name__ for chapter in chapters]
 refresh(Proof)
 assert (Proof.ir, Proof.theorems, specs_of(Proof), redefinitions(Proof)) == before
+assert Proof.ir is before[0]
 """
 
 

@@ -18,7 +18,7 @@ states that differ only in dead messages have the same future, so one of them st
 
 - What a receipt does depends on a few *cells*: the variables that it reads with its own parameters
   or the message's fields as keys, such as `current_term[n]` or `match_index[n, m.follower]`, if
-  they have few values. Everything else counts as unknown.
+  they have few values. Everything else counts as unknown (`abstract_values.py`).
 - `abstract_run.py` runs each action on these cells. Where a condition is unknown it takes both
   ways; where an unknown value is stored it assumes any value. So it finds everything that may
   follow, and perhaps more. It may overlook a dead message, but never drop a live one.
