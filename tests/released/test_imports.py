@@ -63,3 +63,10 @@ def test_the_number_of_guided_runs_is_accepted_and_has_no_effect():
 
     guided = replace(RUNS, guided_runs=60)
     assert len([*guided.plan(5, 3)]) == len([*RUNS.plan(5, 3)])
+
+
+def test_a_star_gives_only_what_the_present_home_exports():
+    found = {"history": "the program's own"}
+    exec("from model_check.linearizability import *", found)
+    assert "check_history" in found
+    assert found["history"] == "the program's own"

@@ -60,7 +60,8 @@ def _former_value(
         return getattr(owner, attribute) if attribute else owner
     parts = (vars(import_module(part)) for part in homes)
     if name == "__all__":
-        return [key for names in (*parts, renamed, vars(module)) for key in names if key[0] != "_"]
+        exported = [part.get("__all__", part) for part in (*parts, vars(module))]
+        return [key for names in (*exported, renamed) for key in names if key[0] != "_"]
     if name.isidentifier() and name[:2] != "__" and not is_importable(f"{module.__name__}.{name}"):
         for part in parts:
             if name in part:
