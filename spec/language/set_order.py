@@ -47,7 +47,7 @@ def ascending(value: Any) -> Any:
 
 def order_matters(*actions: ir.Action) -> bool:
     """Whether an `any` or `all` over a set may pass the end of a sort."""
-    for node in ir.walk_all(actions):
+    for node in ir.walk_once(actions):
         if not isinstance(node, ir.Quantifier):
             continue
         over_set = any(isinstance(binder.domain, ir.SetDomain) for binder in node.binders)

@@ -115,7 +115,7 @@ def may_lack_value(*nodes: object) -> bool:
 
 def may_leave_scope(*nodes: object) -> bool:
     """Whether some nodes make a value that may exceed its sort. Only then can a step leave."""
-    return bool(leaving_scope(*nodes))
+    return any(map(is_sum, walk_once(nodes)))
 
 
 def leaving_scope(*nodes: object) -> list[Expr]:
