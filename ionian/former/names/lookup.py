@@ -60,8 +60,9 @@ def _former_value(
         return getattr(owner, attribute) if attribute else owner
     parts = (vars(import_module(part)) for part in homes)
     if name == "__all__":
-        exported = [part.get("__all__", part) for part in (*parts, vars(module))]
-        return [key for names in (*exported, renamed) for key in names if key[0] != "_"]
+        exported = [part.get("__all__", part) for part in parts]
+        own = vars(module) if "__file__" in vars(module) else ()  # a stand-in has only submodules
+        return [key for names in (*exported, renamed, own) for key in names if key[0] != "_"]
     if name.isidentifier() and name[:2] != "__" and not is_importable(f"{module.__name__}.{name}"):
         for part in parts:
             if name in part:
