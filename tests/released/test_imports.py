@@ -4,13 +4,18 @@ If a name has moved, add an alias in `ionian/former/names/`. If an inner name ha
 write `-` before it in `imports.txt`.
 """
 
+import py_compile
 from dataclasses import replace
 from importlib import import_module
+from importlib.util import module_from_spec, spec_from_loader
 
 import pytest
 
 from ionian.folders import source_of
+from ionian.former.names.finder import _WithFormerNames
 from ionian.former.names.modules import present_module
+from ionian.spec.language import SpecError
+from ionian.spec.language.live.bytecode import refuse_stale_bytecode
 from tests.released import imports
 from tests.released.imports import GONE
 from tests.released.test_modules import python
@@ -70,3 +75,22 @@ def test_a_star_gives_only_what_the_present_home_exports():
     exec("from model_check.linearizability import *", found)
     assert "check_history" in found
     assert found["history"] == "the program's own"
+
+
+def test_the_parts_of_etcds_spec_give_their_former_bases():
+    from spec.etcd_raft import nodes, protocol, replication
+
+    assert replication.EtcdNodes is nodes.EtcdNodes
+    assert protocol.EtcdReplication is replication.EtcdReplication
+
+
+def test_stale_bytecode_is_refused_in_a_module_with_former_names(tmp_path):
+    file = tmp_path / "limits.py"
+    file.write_text("MOST = 1\n")
+    py_compile.compile(file, invalidation_mode=py_compile.PycInvalidationMode.UNCHECKED_HASH)
+    file.write_text("MOST = 2\n")
+    loader = _WithFormerNames("limits", str(file))
+    module = module_from_spec(spec_from_loader("limits", loader))
+    loader.exec_module(module)
+    with pytest.raises(SpecError, match="Python runs an older text"):
+        refuse_stale_bytecode(vars(module))

@@ -59,7 +59,8 @@ class FormerNames:
         if file is None:
             return ModuleSpec(name, _Dissolved(name, ""), is_package=True)
         loader = _WithFormerNames if present == name else _Alias
-        return spec_from_file_location(name, file, loader=loader(name, str(file)))
+        # The stubs still ask for `load_module`, which Python 3.15 has removed.
+        return spec_from_file_location(name, file, loader=loader(name, str(file)))  # type: ignore[arg-type, unused-ignore]
 
 
 def _is_exported(module: str) -> bool:
@@ -124,6 +125,9 @@ class _WithFormerNames(SourceFileLoader):
     """Loads a present module, which then looks up its former names on request."""
 
     def exec_module(self, module: ModuleType) -> None:
+        assert module.__spec__ is not None, "Python has set it"
+        # The guard against stale bytecode judges only modules with Python's own loader.
+        module.__loader__ = module.__spec__.loader = SourceFileLoader(self.name, self.path)  # type: ignore[assignment, unused-ignore]  # the stubs of 3.15, as above
         super().exec_module(module)
         add_former_names(module)
 

@@ -276,7 +276,11 @@ RENAMED = {
     f"{_LANGUAGE}.checks": {"where_turns_meet": ":order_dependent"},
     _ETCD: _from(f"{_ETCD}.protocol", "EtcdRaft"),
     f"{_ETCD}.nodes": {"EtcdNodes": f"{_ETCD}.disks:EtcdDisks"},
-    f"{_ETCD}.replication": {"EtcdReplication": f"{_ETCD}.members:EtcdMembers"},
+    f"{_ETCD}.protocol": {"EtcdReplication": ":EtcdMembers"},
+    f"{_ETCD}.replication": {
+        "EtcdNodes": ":EtcdDisks",
+        "EtcdReplication": f"{_ETCD}.members:EtcdMembers",
+    },
 }
 """The former names in a present module. Each is now `module:name`, or `:name` in the same one.
 
