@@ -21,6 +21,7 @@ from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
 _MOST_CASES = 64
+_Loop = ir.Quantifier | ir.SetComprehension | ir.Total
 
 
 def finding_of(claim: ir.Property) -> ir.Expr:
@@ -106,7 +107,7 @@ def _emptiness(e: ir.Expr) -> _Parts | None:
     return None
 
 
-def _of_loop(e: ir.Quantifier | ir.SetComprehension | ir.Total) -> _Parts | None:
+def _of_loop(e: _Loop) -> _Parts | None:
     domains = [binder.domain for binder in e.binders]
     sets = [domain.set for domain in domains if isinstance(domain, ir.SetDomain)]
     choices = (*sets, *(test for binder in e.binders for test in binder.filters))
@@ -211,6 +212,9 @@ class Cases:
         parts = _directions(e)
         if not ir.reads(e) & self.watched:
             return
+        if isinstance(e, _Loop) and _needs_fewer_choices(e, value):
+            yield from self._excluding(e.binders)
+            e = replace(e, binders=tuple(map(self._without_message_filters, e.binders)))
         if isinstance(e, ir.Quantifier):
             yield from self._cases(replace(e, operator="any" if value else "all"), value)
         elif isinstance(e, ir.SetComprehension | ir.Total):
@@ -221,6 +225,23 @@ class Cases:
         else:
             yield from (case for part in parts.along for case in self._counted(part, value))
             yield from (case for part in parts.opposed for case in self._counted(part, not value))
+
+    def _excluding(self, binders: tuple[ir.Binder, ...]) -> Iterator[Case]:
+        """The cases in which a message takes a choice from a loop, as in `if m not in self.sent`.
+
+        The finding then rests on the messages that make a filter false, not true.
+        """
+        choices = []
+        for binder in binders:
+            yield from self._any_message(binder.domain)
+            choices.append(self._choice(self._without_message_filters(binder)))
+            for test in binder.filters:
+                if ir.reads(test) & self.watched:
+                    yield from _in_turn([*choices, self._cases(test, False)])
+
+    def _without_message_filters(self, binder: ir.Binder) -> ir.Binder:
+        kept = tuple(test for test in binder.filters if not ir.reads(test) & self.watched)
+        return replace(binder, filters=kept)
 
     def _any_message(self, part: object) -> list[Case]:
         """Cases that keep all messages of the sets that a part reads."""
@@ -245,6 +266,12 @@ class Cases:
         binders = (replace(binder, filters=tuple(tests)),)
         some = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=TRUE)
         return ir.LetIn(type=BOOL, name=self.copier.fresh("unused"), value=e.element, body=some)
+
+
+def _needs_fewer_choices(loop: _Loop, value: bool) -> bool:
+    """Whether fewer choices move a loop towards a value. For a count, True means larger."""
+    is_all = isinstance(loop, ir.Quantifier) and loop.operator == "all"
+    return is_all == value
 
 
 def set_of(binder: ir.Binder) -> str:

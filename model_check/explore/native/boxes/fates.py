@@ -73,6 +73,9 @@ class _Fate(_Gone):
         """Write the test of one receipt, for the arguments with which node p owns it."""
         writer = self.writer
         keys = [*receipt.parameters, *(key for _, keys in receipt.cells for key in keys)]
+        # The parameter of a `Watch` may be of any sort. All rows of a term concern every node.
+        if not any(key.key == owner and key.type == locality.node for key in keys):
+            owner = None
         with ExitStack() as loops:
             for level, size in enumerate(receipt.axes[: len(receipt.parameters)]):
                 loops.enter_context(writer.block(f"for q{level} in range({size}):"))
