@@ -28,7 +28,7 @@ DOCUMENTED = re.compile(
     r"impl\.simulation\.(cluster|events|faults|host|latency|nemesis|network|simulation|workload)"
     r"|impl\.raft\.(trace_lines|tracing)|conformance\.raft\.storage|conformance\.own_raft\.node"
     r"|spec\.(?!language|etcd_)\w+|spec\.etcd_raft(\.protocol)?|proofs\.(raft|paxos|voting)"
-    r"|ionian(\.__main__)?"
+    r"|ionian(\.__main__|\.objects)?|spec\.(abstract|\w+_family)\.\w+(\.protocol)?"
 )
 """Modules without `__all__` that the manual names. What they define is public."""
 SINGLE_NAMES = {
@@ -178,11 +178,13 @@ def exported_names():
             continue
         module = importlib.import_module(name)
         own = [
-            key for key, value in vars(module).items() if getattr(value, "__module__", "") == name
+            key
+            for key, value in vars(module).items()
+            if getattr(value, "__module__", "") == module.__name__
         ]
         for key in getattr(module, "__all__", own if DOCUMENTED.fullmatch(name) else ()):
             if not key.startswith("_"):
-                yield f"{name}:{key}"
+                yield f"{module.__name__}:{key}"
 
 
 def json_keys(value, path=""):

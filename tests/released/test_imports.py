@@ -23,6 +23,8 @@ from tests.released.test_modules import python
 pytestmark = pytest.mark.slow  # the list has inner names of the cores
 
 NEEDS_RAY = "model_check.explore.parts.on_ray"
+ONLY_WITHOUT_PREFIX = ("model_check.check", "model_check.simulate", "model_check.state_graph")
+"""With `ionian.` in front, these names have always been functions."""
 
 
 def has(module, name):
@@ -34,7 +36,9 @@ def has(module, name):
 def test_every_module_imports_and_has_its_names():
     modules = imports.read()
     for module in sorted(modules.keys() - {NEEDS_RAY}):
-        import_module(module)
+        imported = import_module(module)
+        if module.partition(".")[0] != "ionian" and module not in ONLY_WITHOUT_PREFIX:
+            assert import_module(f"ionian.{module}") is imported
     wrong = [
         f"{module} {name}"
         for module, names in modules.items()
