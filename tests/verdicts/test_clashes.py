@@ -4,6 +4,7 @@ import pytest
 
 from ionian import assert_proved, prove
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from tests.verdicts.locks import UNGUARDED, method, mixins, step
 
 GIVES_UP, STEALS = step("timeout", "self.has[n] = False"), step("timeout", "self.has[n] = True")
@@ -152,3 +153,36 @@ def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
 def test_a_helper_that_a_subclass_replaces_is_named(command, more, judged, lock):
     status, _, caveats = judged(f"{command} {lock(WRONG, more=more)}:More")
     assert (status, caveats["helpers that a subclass replaces"]) == (0, ["free of Lock"])
+
+
+GUARDED_CLAIM = (
+    "\n    STRICT = True\n"
+    + method("inner", "return self.STRICT")
+    + method("outer", "return self.inner()")
+    + method("sound", "return self.outer()", "invariant")
+    + guarded("drop", True)
+)
+
+
+@pytest.mark.parametrize(
+    ("body", "names"),
+    [
+        (method("outer", "return True"), ["outer of Lock"]),
+        (method("inner", "return super().inner() or True"), ["inner of Lock"]),
+        (TRUE, ["sound of Lock"]),
+        ("\n    STRICT = False\n", ["STRICT of Lock"]),
+        (method("allowed", "return False"), []),
+    ],
+)
+@pytest.mark.parametrize(
+    "classes",
+    [
+        "class More(Lock, variant=True):{}",
+        "class Mixin:{}\nclass More(Mixin, Lock, variant=True): pass",
+        "class Variant(Lock, variant=True):{}\nclass More(Variant): pass",
+    ],
+)
+def test_what_a_variant_replaces_in_a_property_is_named(body, names, classes, lock):
+    more = f"{GUARDED_CLAIM}\n{classes.format(body)}"
+    caveats = spec_caveats(find_protocol(f"{lock(more=more)}:More")())
+    assert [name for c in caveats if c.kind == "replaced" for name in c.names] == names

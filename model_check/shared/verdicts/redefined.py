@@ -6,8 +6,9 @@ A proof is then about another protocol, and is not green unless its class is dec
 
 from __future__ import annotations
 
+import ast
 import functools
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from ionian.model_check.shared.words.caveats import Caveat, naming
@@ -16,6 +17,8 @@ from ionian.spec.language.live.chapters import is_unread
 from ionian.spec.language.live.clashes import calls_super
 from ionian.spec.language.live.functions import Definition
 from ionian.spec.language.live.reading import reading_of, until_read_again
+
+_NO_CLAIMS = ("init", "action", "lane", "lemma", "stage", "meanwhile", "witness", "constraint")
 
 
 @dataclass(frozen=True)
@@ -99,6 +102,48 @@ def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:
             if not is_meant and not is_named and name in _helpers_and_claims(base.ir):
                 names.append(f"{name} of {hidden.owner.__name__}")
     return naming("replaced", "helpers that a subclass replaces", names, routine=True)
+
+
+def changed_properties(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """The inherited properties that a variant replaces, and the helpers and values that they use.
+
+    A variant means to change the steps, but perhaps not the claims. Any subclass may set a value.
+    """
+    classes = [cls for cls in spec.__mro__ if issubclass(cls, Protocol) and cls is not Protocol]
+    methods, changed = reading_of(spec).methods, redefinitions(spec)
+    names = []
+    for cls in spec.__mro__:
+        own = _protocol_of(cls, classes)
+        if own.__module__.startswith("ionian.spec.") or "__copy_of__" in vars(cls):
+            continue
+        bases = [base for base in own.__mro__[1:] if base in classes]
+        inherited = [each for each in own.__mro__ if any(each in base.__mro__ for base in bases)]
+        used = _used_by_properties(methods, inherited) - set(changed.names if changed else ())
+        for name in (name for name in vars(cls) if name in used):
+            above = next((each for each in inherited if name in vars(each)), None)
+            if above is None or vars(above)[name] == vars(cls)[name]:
+                continue
+            if own.is_variant if name in methods else _is_fixed_value(spec, name):
+                names.append(f"{name} of {above.__name__}")
+    what = "inherited properties change, because this class replaces"
+    return naming("replaced", what, dict.fromkeys(names), routine=True)
+
+
+def _used_by_properties(methods: Mapping[str, Definition], classes: list[type]) -> set[str]:
+    """The properties and mappings of some classes, and all attributes that these reach."""
+    defined = {
+        name: [each for each in method.chain() if each.owner in classes]
+        for name, method in methods.items()
+        if method.kind not in _NO_CLAIMS
+    }
+    waiting = [name for name, chain in defined.items() if chain and methods[name].kind]
+    used = set(waiting)
+    while waiting:
+        for method in defined.get(waiting.pop(), ()):
+            read = {node.attr for node in ast.walk(method.tree) if isinstance(node, ast.Attribute)}
+            waiting += read - used
+            used |= read
+    return {name for name in used if name in defined or name not in methods}
 
 
 def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:

@@ -8,6 +8,7 @@ from ionian.model_check.shared.running.switches import left_out_properties, swit
 from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
 from ionian.model_check.shared.verdicts.redefined import (
+    changed_properties,
     redefinitions,
     replaced_helpers,
     replaced_methods,
@@ -36,7 +37,7 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """What a class declares in vain, replaces or leaves out, given its IR at some switches."""
-    replaced = (*replaced_methods(spec), *replaced_helpers(spec))
+    replaced = (*replaced_methods(spec), *replaced_helpers(spec), *changed_properties(spec))
     return (*declared_in_vain(spec, switched), *replaced, *_left_out(spec))
 
 
