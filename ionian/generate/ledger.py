@@ -30,7 +30,7 @@ from ionian.model_check.prove.wrong_steps import (
 )
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import find_proof
-from ionian.spec.language import Protocol
+from ionian.spec.language import IonianError, Protocol
 
 QUICK, PATIENCE = 1.0, 2.0
 """A support in the ledger is kept where it takes at most so many seconds (of the processor). Each
@@ -209,9 +209,12 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
 
     The command writes both files.
     """
-    protocol = find_proof(spec)
-    check_provable(protocol)
-    needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
+    try:
+        protocol = find_proof(spec)
+        check_provable(protocol)
+        needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
+    except IonianError as error:
+        raise click.UsageError(str(error)) from None
     still_open = [] if only_steps else find_supports(needs, Search(prover, seeds))
     end = time.process_time() + seconds
     minimizer = Minimizer(needs, prover, lambda: time.process_time() > end, max(seeds, SEEDS))

@@ -41,17 +41,18 @@ class Executor(Evaluator):
         super().__init__(algebra, now, after)
         self.leaves: list[Literal] = []
         """The conditions under which the action left the scope."""
-        self._overflows: list[Literal] = []
+        self.overflows: list[Literal] = []
+        """The conditions under which only history has left the scope."""
 
     def take(self, action: ir.Action) -> None:
         """Execute a whole action, or `init`."""
         self.run(explicit(self.domains.protocol.ir, action).body)
-        self.undefined_if(self.circuit.any_of(self._overflows))
+        self.undefined_if(self.circuit.any_of(self.overflows))
 
     def _Within(self, s: ir.Within) -> None:
         exceeds = -self.truth(s.condition)
         if s.of_history:
-            self._overflows.append(self.circuit.all_of((*self.path, exceeds)))
+            self.overflows.append(self.circuit.all_of((*self.path, exceeds)))
         else:
             self._note(self.leaves, exceeds)
 
@@ -203,6 +204,10 @@ class Move:
     """The action that is taken evaluates an expression without a value.
     The state after it then has no meaning.
     """
+    overflows: Literal
+    """The step's history does not fit the scope. It counts as `undefined`, since no circuit can
+    represent the next state. But it is no error of the spec: CPython takes the step.
+    """
 
     def decode(self, domains: Domains, answer: Answer) -> Step:
         """The step in a model."""
@@ -307,6 +312,7 @@ class Encoder:
         pool: dict[tuple[object, int], Choice] = {}
         actions: list[Taken] = []
         states: list[Variables] = []
+        overflows: list[Literal] = []
         for literal, action in zip(taken, among, strict=True):
             executor = Executor(self.algebra, now)
             arguments = self._arguments(executor, action, pool, valid)
@@ -314,6 +320,7 @@ class Encoder:
             valid.append(self.circuit.any_of((-literal, found.enabled, found.undefined)))
             actions.append(found)
             states.append(state)
+            overflows += [self.circuit.both(literal, x) for x in executor.overflows]
         possible = [(t, s) for t, s in zip(actions, states, strict=True) if t.enabled != FALSE]
         after = (
             {name: self.algebra.choose([(t.literal, s[name]) for t, s in possible]) for name in now}
@@ -321,7 +328,7 @@ class Encoder:
             else now
         )
         undefined = self.circuit.any_of(self.circuit.both(t.literal, t.undefined) for t in actions)
-        return Move(after, actions, valid, undefined)
+        return Move(after, actions, valid, undefined, self.circuit.any_of(overflows))
 
     def _arguments(
         self,

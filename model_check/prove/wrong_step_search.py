@@ -133,7 +133,7 @@ class StepSearch:
         if goal == DEFINED:
             on_steps = self.cluster.ir.of_kind("action_property")
             late = [self.encoder.holds(prop, self.before, move.after)[1] for prop in on_steps]
-            return self.circuit.any_of((move.undefined, *late))
+            return self.circuit.both(-move.overflows, self.circuit.any_of((move.undefined, *late)))
         if goal in self.properties:
             prop = self.properties[goal]
             states = (self.before, move.after) if prop.on_step else (move.after,)

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
+import shutil
 from dataclasses import replace
 
 import pytest
 
 from ionian import assert_proved, prove
 from ionian.cli.main import run
+from ionian.generate import ledger
 from tests.docs.test_example_protocols import FOLDER, INDEX, REMOVALS, SPECS, STATES, example
 
 SECTION = INDEX.partition("\n## What can be proved\n")[2]
@@ -60,6 +62,44 @@ def test_each_proof_shows_every_invariant(spec):
     report = assert_proved(example(PROOFS[spec])).report
     names = ", ".join(found.name for found in example(spec).ir.safety_properties)
     assert f"\nproperties: {names}\n" in report
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "spec", [s if "fenced" in s else pytest.param(s, marks=pytest.mark.long) for s in PROOFS]
+)
+def test_proof_hints_are_recorded_and_explain_each_property(spec, tmp_path, capsys):
+    shutil.copy(FOLDER / spec, tmp_path)
+    proof = shutil.copy(FOLDER / PROOFS[spec], tmp_path)
+    names = [found.name for found in example(PROOFS[spec]).ir.safety_properties]
+    assert run(["prove", proof, "--why", names[0]]) == 0
+    ledger.main([proof, "--seconds", "1"], standalone_mode=False)
+    assert re.search(r": (\d+) of \1 obligations proved", capsys.readouterr().out)
+    for name in names:
+        assert run(["prove", proof, "--why", name]) == 0
+        assert name in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("spec", [spec for spec, _ in REFUSED])
+def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys):
+    path = shutil.copy(FOLDER / spec, tmp_path)
+    assert run(["prove", path, "--why", example(spec).ir.properties[0].name]) == 2
+    with pytest.raises(SystemExit, match="2"):
+        ledger.main([path])
+    assert " ".join(capsys.readouterr().err.split()).count("has no unbounded form") == 2
+    assert not list(tmp_path.glob("*.json"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "variant", sorted(FOLDER.parent.glob("variants/*.py")), ids=lambda p: p.name
+)
+def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys):
+    path = shutil.copy(variant, tmp_path)
+    ledger.main([path, "--seconds", "1"], standalone_mode=False)
+    assert run(["prove", path, "--why", "agreement"]) == 0
+    assert "proposals_are_safe" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(("spec", "construct"), REFUSED)

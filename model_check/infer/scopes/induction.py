@@ -115,7 +115,7 @@ class Induction:
             cases = self._cases(goal, self._representatives(goal), after=True)
             return self.circuit.both(self._stepped, -self.circuit.all_of(cases))
         if goal == DEFINED:
-            return self.circuit.all_of([*move.valid, move.undefined])
+            return self.circuit.all_of([*move.valid, move.undefined, -move.overflows])
         if goal in instance.protocol.theorems:
             return -self._assumption(goal)
         if prop := self._properties.get(goal):
