@@ -84,8 +84,9 @@ class Bench:
         self.runs_its_files = (
             versions.new_probes.is_complete() and not versions.imports_other_code()
         )
-        """False if a function was replaced, or comes from elsewhere. No tape speaks of those."""
+        """False if a function was replaced or comes from elsewhere, or there is global state."""
         self._shared = Shared(versions.modules)
+        self.runs_its_files &= not self._shared.has_changed()
         judge = [(f, hashlib.sha256(text).digest()) for f, text in versions.judge.items()]
         limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
         loaded = self._shared.constants, versions.saved_late()
@@ -110,7 +111,6 @@ class Bench:
         behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
         recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
         planned = [*self._watched.plan(run.seed, run.nodes)][run.position]
-        self._shared.empty_caches()
         outcome = found.outcome = self._watched.make(planned)
         behaviour.recording = None  # it would keep the whole run from being freed while young
         found.differing = behaviour.differing
@@ -160,7 +160,6 @@ class Bench:
         return _marks(names, places) | changed if names else 0
 
     def _replays_alike(self, tape: Tape, changed: Marks) -> bool:
-        self._shared.empty_caches()
         with self._behaviour.probed():
             try:
                 script = pickle.loads(zlib.decompress(tape.script))

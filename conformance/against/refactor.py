@@ -57,6 +57,7 @@ class Refactor(Judged):
         self._versions = Versions(subject, self.revision, files, self._rungs.end_trees)
         self.ladder = Ladder(self._versions, campaign, self._rungs, must_be_same=must_be_same)
         self.changes, self.behaviour = self._versions.changes, self.ladder.behaviour
+        self.changed_defaults = self._versions.changed_defaults
         self.reach = Reach(0, 0, 0, [])
         self.seconds = 0.0
 
@@ -137,7 +138,7 @@ class Refactor(Judged):
             return "diverges"
         if self.proof.status is Status.REFUTED:
             return "refuted"
-        if self.must_be_same and self.behaviour.differing:
+        if self.must_be_same and (self.behaviour.differing or self.changed_defaults):
             return "differs"
         return "inconclusive" if self.objection else "conforms"
 
@@ -221,6 +222,7 @@ class Refactor(Judged):
             "renames": dict(self.changes.renames.names),
             "behaviour": {
                 "differing_runs": behaviour.differing,
+                "changed_defaults": [change._asdict() for change in self.changed_defaults],
                 "not_compared": dict(behaviour.obstacles),
                 "first_difference": example,
             },

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ionian.conformance import IMPORTED_AT
 from ionian.conformance.against.changes import Changes
+from ionian.conformance.against.defaults import ChangedDefault, changed_defaults
 from ionian.conformance.against.digests import digests_of, functions_in, plain_tree
 from ionian.conformance.against.loading import Copy
 from ionian.conformance.against.probes import Probes
@@ -94,6 +95,12 @@ class Versions:
             cause = f"{type(error).__name__}: {copy.as_written(second.as_written(str(error)))}"
             problem = f"the code of {self.revision} cannot be imported ({cause})"
             raise IonianError(f"--against: {problem}; name a later commit") from None
+
+    @cached_property
+    def changed_defaults(self) -> list[ChangedDefault]:
+        """The options of `Config` that have another default now."""
+        old, new = self.old_code, sys.modules[self.runs.cluster.package()]
+        return changed_defaults(old.package.Config, new.Config, old.new_name)
 
     # --- Files
 

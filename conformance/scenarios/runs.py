@@ -25,6 +25,7 @@ from ionian.conformance.scenarios.schedules import Guide, Player, Route
 from ionian.conformance.scenarios.situations import settle
 from ionian.conformance.scenarios.strains import strand_leaders
 from ionian.conformance.scenarios.successions import IMPATIENT, Successions
+from ionian.conformance.scenarios.two_clusters import two_clusters
 from ionian.impl.host.events import Event
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.nemesis import draw_faults
@@ -191,6 +192,8 @@ class Runs:
 
         for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
             yield partial(self.scenario, happens, nodes)
+        if not self.make_node:  # a user's Raft has no settings
+            yield partial(self.beside_another_cluster, seed, nodes)
         if nodes > 1:
             yield from some(self.situation, len(self.situations))
         for number, route in enumerate(self.routes):
@@ -243,6 +246,14 @@ class Runs:
         ):
             return replace(outcome, failure=replace(outcome.failure, duty=happens))
         return outcome
+
+    def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
+        """A run while a second cluster with other settings works in the same process."""
+        cluster = self._start(nodes, seed, **self.draw_settings(Random(f"two clusters {seed}")))
+        outcome = self._followed(partial(two_clusters, cluster), cluster.checker, cluster.play)
+        if outcome.failure is None:
+            return outcome
+        return replace(outcome, failure=replace(outcome.failure, duty=two_clusters))
 
     def situation(self, number: int, seed: int, nodes: int) -> Outcome:
         """A short run with one of the situations.

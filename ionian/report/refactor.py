@@ -143,6 +143,9 @@ class _Report:
         differing = min(behaviour.differing, self._campaign.runs)
         compared = max(self._campaign.runs - behaviour.obstacles.total(), differing)
         runs = counted(compared, "run")
+        if defaults := self._refactor.changed_defaults:
+            changes = [f"{d.option} from {d.old} to {d.new}" for d in defaults]
+            yield f"changed default{'s' if changes[1:] else ''} in Config: {', '.join(changes)}"
         if differing:
             hint = "; --full shows one" if self._is_brief else ""
             yield f"differs from {revision} in {number(differing)} of {runs}{hint}"
@@ -294,7 +297,7 @@ class _Report:
             case "inconclusive":
                 return refactor.objection
         behaviour = "and behaves as before" if refactor.is_same else "but was not fully compared"
-        if refactor.behaviour.differing:
+        if refactor.behaviour.differing or refactor.changed_defaults:
             behaviour = "but behaves differently"
         return f"{place} matches the spec, {behaviour} ({duration(refactor.seconds)})"
 

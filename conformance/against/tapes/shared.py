@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import sys
 from collections import deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from enum import Enum
-from types import FunctionType
 
 from ionian.conformance.against.digests import digest_of
+from ionian.conformance.scenarios.global_state import GlobalState
 
 _ATOMS = (int, float, str, bytes, bytearray, range, Enum, type(None))
 _DEEPEST = 6
@@ -20,33 +20,15 @@ class Shared:
     def __init__(self, modules: tuple[str, ...]) -> None:
         loaded = [sys.modules[name] for name in modules if name in sys.modules]
         classes = [v for module in loaded for v in vars(module).values() if isinstance(v, type)]
-        self._owners: list[object] = [*loaded, *{c for c in classes if c.__module__ in modules}]
-        named = self._named()
-        values = [getattr(value, "__func__", value) for _, value in named]
-        self._caches = [value.cache_clear for value in values if hasattr(value, "cache_clear")]
+        owners: list[object] = [*loaded, *{c for c in classes if c.__module__ in modules}]
+        named = [item for owner in owners for item in vars(owner).items() if item[0][:2] != "__"]
         self.constants = digest_of(sorted({(n, text) for n, v in named if (text := _text(v))}))
         """The source may not say what they are: one can come from a file or the environment."""
-        kept = [part for f in values if isinstance(f, FunctionType) for part in _kept_by(f)]
-        data = {id(v): v for v in (*values, *kept) if _text(v) and not isinstance(v, _ATOMS)}
-        self._data = list(data.values())
-        self._first = named, _text(self._data)
-
-    def _named(self) -> list[tuple[str, object]]:
-        return [item for o in self._owners for item in vars(o).items() if item[0][:2] != "__"]
-
-    def empty_caches(self) -> None:
-        """Otherwise only the first run would enter what a cached function calls."""
-        for empty in self._caches:
-            empty()
+        self._state = GlobalState(modules)
 
     def has_changed(self) -> bool:
-        """Whether a run has left something here. No checksum of a host shows that."""
-        return (self._named(), _text(self._data)) != self._first
-
-
-def _kept_by(function: FunctionType) -> Iterator[object]:
-    yield from function.__defaults__ or ()
-    yield from (function.__kwdefaults__ or {}).values()
+        """Whether a run may have left something here. No checksum of a host shows that."""
+        return bool(self._state.changed())
 
 
 def _text(value: object, depth: int = 0) -> str:

@@ -72,7 +72,9 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
     assert check() == (0, "conforms", {"kept"})
     head = re.search(r"def _put.*\n", (repository.folder / host).read_text())[0]
     repository.edit(host, head, f"def _helper():\n    abs(0)\n{head}    _helper()\n")
-    assert check() == (0, "conforms", {"replayed"})
+    assert check() == (0, "conforms", {"replayed", "fresh"})
+    settled = json.loads(file.read_text())["against"]["settled"]
+    assert settled["fresh"] == 1, "only the run with two clusters has no recording"
     repository.edit(host, "    _helper()", "    return")
     assert check()[:2] == (1, "diverges")
     repository.commit()
@@ -273,3 +275,24 @@ def test_the_hook_and_the_job_check_each_implementation(file):
     if names == ["${{ matrix.name }}"]:
         names = re.findall(r"name: \[(.*)\]", text)[0].split(", ")
     assert names == ["raft", "paxos", "multi-paxos"]
+
+
+@pytest.mark.slow
+def test_both_commands_refuse_a_cache_that_two_clusters_share(repository):
+    tally = "impl/multi_paxos/tally.py"
+    shared = "import functools\n_answers = functools.cache(lambda members: {})\nclass Tally:"
+    repository.edit(tally, "class Tally:", shared)
+    repository.edit(tally, "dict[int, bool] = {}", "dict[int, bool] = _answers(config.members)")
+    plain = repository.ionian("refine impl multi-paxos --seed 2")
+    found = repository.ionian(MULTI_PAXOS)
+    assert (plain.status, found.status) == (1, 1)
+    assert found.screen.splitlines()[-2:] == plain.screen.splitlines()[-2:]
+
+
+@pytest.mark.slow
+def test_a_changed_default_is_named_and_fails_same(repository):
+    repository.edit("impl/multi_paxos/config.py", "1 << 20", "1 << 30")
+    found = repository.ionian(f"{MULTI_PAXOS} --nodes 1 --same")
+    assert found.status == 1
+    assert "changed default in Config: max_batch_bytes from 1048576 to 1073741824" in found.text
+    assert "DIFFERS" in found.text

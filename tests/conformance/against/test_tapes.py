@@ -53,7 +53,7 @@ def test_the_same_code_replays_alike_after_every_event(name):
     bench = Bench(versions_of(name))
     kinds = {run.func.__name__: k for k, run in enumerate(IMPLEMENTATIONS[name].plan(2, 3))}
     for kind, position in kinds.items():
-        if kind != "chaos":
+        if kind not in ("chaos", "beside_another_cluster"):
             run = RunName(2, 3, position)
             fresh = bench.settle(run, afresh=True)
             assert replays_alike(name, bench, run), kind
@@ -62,7 +62,7 @@ def test_the_same_code_replays_alike_after_every_event(name):
 
 
 def test_a_replay_sees_a_field_that_no_output_shows():
-    bench, run = Bench(versions_of("raft")), RunName(2, 3, 0)
+    bench, run = Bench(versions_of("raft")), RunName(2, 3, 1)
     bench.settle(run, afresh=True)
     assert replays_alike("raft", bench, run)
     hidden = setting("votes", lambda node: node.votes | {9: False} if node.leader else node.votes)
@@ -88,28 +88,62 @@ def test_a_checksum_sees_a_message_that_changes_on_its_way():
 
 
 SHARING = """
-import functools
 SEEN = []
+DEEP = [[[[[[[[{"a": 1}]]]]]]]]
 class Node:
+    def __init__(self, peers=[]): self.peers = peers
     def vote(self, votes=set()): votes.add(1)
-NOBODY = Node()
-@functools.cache
-def cached(): pass
+    @property
+    def size(self, *, known={}): known[1] = 1
+NOBODY = Node(())
+def counter():
+    count = 0
+    def counted():
+        nonlocal count
+        count += 1
+    return counted
+HANDLERS = {"count": counter()}
+remember = {}.setdefault
 """
 
 
-@pytest.mark.parametrize(
-    "change", ["SEEN.append(1)", "Node.last = 1", "Node().vote()", "NOBODY.term = 1", "LAST = 1"]
-)
-def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
+def sharing(source, monkeypatch):
     module = ModuleType("ionian.impl.sharing")
     monkeypatch.setitem(sys.modules, module.__name__, module)
-    exec(SHARING, vars(module))
-    shared = Shared((module.__name__,))
-    module.cached()
-    shared.empty_caches()
-    assert (shared.has_changed(), module.cached.cache_info().currsize) == (False, 0)
-    exec(change, vars(module))
+    exec(source, vars(module))
+    return vars(module), Shared((module.__name__,))
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "SEEN.append(1)",
+        "Node.last = 1",
+        "Node().vote()",
+        "NOBODY.term = 1",
+        "LAST = 1",
+        "Node().peers.append(1)",
+        "Node().size",
+        "HANDLERS['count']()",
+        "counter.last = 1",
+        "remember(1, 2)",
+        "DEEP[0][0][0][0][0][0][0][0]['a'] = 2",
+    ],
+)
+def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
+    names, shared = sharing(SHARING, monkeypatch)
+    pickle.dumps(names["NOBODY"])
+    assert not shared.has_changed()
+    exec(change, names)
+    assert shared.has_changed()
+
+
+@pytest.mark.parametrize(
+    "value",
+    ["functools.cache(len)", "itertools.count()", "random.Random().random", "bytearray(1)"],
+)
+def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
+    _, shared = sharing(f"import functools, itertools, random\nHELD = [{value}]", monkeypatch)
     assert shared.has_changed()
 
 
@@ -121,7 +155,7 @@ def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
     ],
 )
 def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, value, monkeypatch):
-    versions, run = versions_of("raft"), RunName(2, 3, 0)
+    versions, run = versions_of("raft"), RunName(2, 3, 1)
     with monkeypatch.context() as earlier:
         earlier.setattr(name, value)
         Bench(versions).settle(run, afresh=True)
@@ -129,7 +163,7 @@ def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, v
 
 
 def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
-    versions, run = versions_of("paxos"), RunName(2, 3, 0)
+    versions, run = versions_of("paxos"), RunName(2, 3, 1)
     Bench(versions).settle(run, afresh=True)
     assert Bench(versions).recall(run).way is Way.KEPT
     for files, file, content in [
@@ -142,7 +176,7 @@ def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
 
 
 def test_no_tape_speaks_for_a_replaced_function():
-    versions, run = versions_of("raft"), RunName(2, 3, 0)
+    versions, run = versions_of("raft"), RunName(2, 3, 1)
     Bench(versions).settle(run, afresh=True)
     with Replacement("any", "core.Raft.tick", print).in_place():
         assert Bench(versions).recall(run).way is Way.UNKNOWN
