@@ -57,13 +57,13 @@ if TYPE_CHECKING:
     from ionian.impl.runtime.replica.status import Status as Status
     from ionian.impl.runtime.roster import Lease as Lease
     from ionian.impl.runtime.testing.simulated import assert_replicates as assert_replicates
-    from ionian.model_check.explore.check import check as check
-    from ionian.model_check.explore.refine import refine as refine
-    from ionian.model_check.explore.result import Result as Result
-    from ionian.model_check.explore.simulate import Simulation as Simulation
-    from ionian.model_check.explore.simulate import simulate as simulate
-    from ionian.model_check.explore.state_graph import state_graph as state_graph
+    from ionian.model_check.checking.check import check as check
+    from ionian.model_check.checking.refine import refine as refine
+    from ionian.model_check.checking.state_graph import state_graph as state_graph
+    from ionian.model_check.explore.confirm.result import Result as Result
     from ionian.model_check.shared.running.trace import Trace as Trace
+    from ionian.model_check.simulation.simulate import Simulation as Simulation
+    from ionian.model_check.simulation.simulate import simulate as simulate
     from ionian.report.own_raft import assert_conforms as assert_conforms
     from ionian.report.proving import ProofResult as ProofResult
     from ionian.report.proving import assert_progress as assert_progress
@@ -83,12 +83,12 @@ _PLACES = {
     "prove": "ionian.report.proving",
     "prove_impl": "ionian.report.proving",
     "Trace": "ionian.model_check.shared.running.trace",
-    "Result": "ionian.model_check.explore.result",
-    "check": "ionian.model_check.explore.check",
-    "refine": "ionian.model_check.explore.refine",
-    "Simulation": "ionian.model_check.explore.simulate",
-    "simulate": "ionian.model_check.explore.simulate",
-    "state_graph": "ionian.model_check.explore.state_graph",
+    "Result": "ionian.model_check.explore.confirm.result",
+    "check": "ionian.model_check.checking.check",
+    "refine": "ionian.model_check.checking.refine",
+    "Simulation": "ionian.model_check.simulation.simulate",
+    "simulate": "ionian.model_check.simulation.simulate",
+    "state_graph": "ionian.model_check.checking.state_graph",
 }
 """The modules that define public names. All other names come from `ionian.spec.language`."""
 

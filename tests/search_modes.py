@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
-from ionian.model_check.explore import memory
-from ionian.model_check.explore.contract import Options, Outcome
-from ionian.model_check.explore.native.searching import engine
-from ionian.model_check.explore.parts import search
-from ionian.model_check.explore.parts.part import Part
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.search.distributed import search
+from ionian.model_check.explore.search.distributed.part import Part
+from ionian.model_check.explore.search.program import engine
 from ionian.spec.language import Protocol
 
 compiled_once = functools.lru_cache(maxsize=8)(engine.Compiled)

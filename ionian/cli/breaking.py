@@ -14,15 +14,15 @@ from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
 from ionian.cli.output import after_counterexample, full_option, stats_option
 from ionian.cli.protocols import rebuild
-from ionian.model_check.explore.removals import Removals
-from ionian.model_check.explore.result import Result
-from ionian.model_check.explore.rule_removal import (
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.rule_removal.experiments import (
     Experiment,
     RemovalResult,
     experiments_for,
     run_experiment,
     with_covering,
 )
+from ionian.model_check.rule_removal.removals import Removals
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.interrupts import report
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS

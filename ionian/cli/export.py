@@ -8,7 +8,7 @@ import click
 
 from ionian.cli.command_kinds import SpecCommand, UsualCommand
 from ionian.model_check import tla
-from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.files import check_writable, write_file

@@ -8,8 +8,8 @@ from pathlib import Path
 import click
 
 from ionian.cli.files import together
-from ionian.model_check.explore.check import FLEETS
-from ionian.model_check.explore.contract import Save
+from ionian.model_check.checking.check import FLEETS
+from ionian.model_check.explore.common.contract import Save
 from ionian.spec.language import IonianError
 
 _FOLDER = click.Path(path_type=Path, file_okay=False)
@@ -54,7 +54,7 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
     """
     if resume is None:
         return {}
-    from ionian.model_check.explore.native.storing.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
+    from ionian.model_check.explore.search.storing.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
 
     asked = asked_formerly(Save(resume))
     sizes = {f"scope_{name}": size for name, size in asked.get("scope", {}).items()}

@@ -16,7 +16,7 @@ from ionian.cli.long_search import going_on, long_search_options, save_of
 from ionian.cli.output import Output, output_options
 from ionian.cli.refine_impl import refine_impl
 from ionian.conformance.campaign import IMPLEMENTATIONS
-from ionian.model_check.explore.refine import refine as run_refine
+from ionian.model_check.checking.refine import refine as run_refine
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.report.check import print_refinement

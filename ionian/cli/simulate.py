@@ -7,7 +7,7 @@ import click
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import engine_option, property_option
 from ionian.cli.output import Output, output_options
-from ionian.model_check.explore.simulate import simulate as run_simulation
+from ionian.model_check.simulation.simulate import simulate as run_simulation
 from ionian.report.check import print_simulation
 from ionian.report.printing import console
 from ionian.report.search_progress import live_progress

@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 from click.core import ParameterSource
 
-from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.common.ladder import Ladder
 from ionian.spec.language import Protocol
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")

@@ -18,10 +18,10 @@ from ionian.cli.protocols import rebuild
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import Sequel
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.contract import Progress
-from ionian.model_check.explore.result import Result
-from ionian.model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.words.wording import counted

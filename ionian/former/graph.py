@@ -14,7 +14,7 @@ import networkx as nx
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.files import writable
 from ionian.former.dot import digraph, quoted
-from ionian.model_check.explore.state_graph import state_graph
+from ionian.model_check.checking.state_graph import state_graph
 from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live_line
@@ -23,7 +23,7 @@ from ionian.report.printing import console
 from ionian.spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:
-    from ionian.model_check.explore.state_graph import Graph
+    from ionian.model_check.checking.state_graph import Graph
 
 _MOST_DRAWN, _MOST_WRITTEN = 400, 200_000
 

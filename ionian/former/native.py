@@ -1,7 +1,8 @@
 """The former name of `ionian.model_check.explore.native`. Every search is breadth-first."""
 
-from ionian.model_check.explore import native
-from ionian.model_check.explore.native import explore, explore_for, walk
+from ionian.model_check.explore.native import choice as native
+from ionian.model_check.explore.native.choice import explore, explore_for
+from ionian.model_check.explore.search.walks.compiled import walk
 from ionian.spec.language import Protocol
 
 __all__ = ["explore", "explore_depth_first", "explore_for", "source", "walk"]

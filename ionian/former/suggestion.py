@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
 from ionian.model_check.infer.candidates.sifting import sift
 from ionian.model_check.prove.obligations import Obligation, obligations_of

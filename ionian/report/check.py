@@ -6,17 +6,17 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.model_check.explore.contract import Figures
-from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.checking.refine import RefinementResult
+from ionian.model_check.explore.common.contract import Figures
+from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.plan import ONE_PROCESS
-from ionian.model_check.explore.refine import RefinementResult
-from ionian.model_check.explore.result import Result
-from ionian.model_check.explore.simulate import Simulation
 from ionian.model_check.shared.explaining.lanes import for_ever
 from ionian.model_check.shared.process.progress import announced
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
+from ionian.model_check.simulation.simulate import Simulation
 from ionian.report.counterexample import print_end, print_images, print_trace
 from ionian.report.printing import console, print_judgement, print_origin, put
 

@@ -10,8 +10,8 @@ import shlex
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explore.cross_check import Refutation
-from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.interpreted.cross_check import Refutation
 from ionian.model_check.prove.arithmetic import arithmetic_of
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.finite_models import SmallStep

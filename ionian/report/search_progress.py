@@ -8,9 +8,9 @@ from contextlib import AbstractContextManager
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explore.contract import Progress
-from ionian.model_check.explore.estimate import DISK_BYTES, estimate
-from ionian.model_check.explore.result import Result
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.common.estimate import DISK_BYTES, estimate
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import counted, in_bytes, number
 

@@ -9,8 +9,8 @@ import io
 from collections.abc import Collection
 from typing import Any
 
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.result import Result
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.report.check import print_result

@@ -9,7 +9,7 @@ from functools import partial
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explore.thorough import Climb
+from ionian.model_check.checking.thorough import Climb
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.check import BOX, print_result, reductions

@@ -25,9 +25,10 @@ from ionian.model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from ionian.model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
 from ionian.model_check.bounded.slots import outgrows_slots
 from ionian.model_check.bounded.timeout import within
-from ionian.model_check.explore import interpreter, memory
-from ionian.model_check.explore.contract import Options, Outcome, ending_in_order
-from ionian.model_check.explore.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import Options, Outcome, ending_in_order
+from ionian.model_check.explore.interpreted.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.explore.search import interpreter
 from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
@@ -348,7 +349,7 @@ class _Attempt:
         )
         if visited or outcome.memory <= limit:
             return outcome, visited
-        from ionian.model_check.explore import native  # noqa: PLC0415  # only this search needs the compiler
+        from ionian.model_check.explore.native import choice as native  # noqa: PLC0415  # only this search needs the compiler
 
         return native.explore_for(
             self.protocol, replace(options, max_memory=before + self.max_memory), state

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from ionian.model_check.explore.audit.reference import is_affordable
-from ionian.model_check.explore.contract import Options, Save
-from ionian.model_check.explore.liveness.wanted import wanted
-from ionian.model_check.explore.reduction.covering import obstacle
-from ionian.model_check.explore.reduction.locality import NotLocal, Unsuited
-from ionian.model_check.explore.reduction.message_sets import hindrances, received_sets
-from ionian.model_check.explore.reduction.messages import message_sets
-from ionian.model_check.explore.spelling.steps import respelled, searched
+from ionian.model_check.explore.common.contract import Options, Save
+from ionian.model_check.explore.common.temporal import wanted
+from ionian.model_check.explore.prepare.normal_form.steps import respelled, searched
+from ionian.model_check.explore.prepare.reduction.covering import obstacle
+from ionian.model_check.explore.prepare.reduction.locality import NotLocal, Unsuited
+from ionian.model_check.explore.prepare.reduction.message_sets import hindrances, received_sets
+from ionian.model_check.explore.prepare.reduction.messages import message_sets
+from ionian.model_check.explore.search.audit.reference import is_affordable
 from ionian.model_check.shared.running.history import unread_history
 from ionian.model_check.shared.verdicts.verdict import check_names, properties_of
 from ionian.spec.language import IonianError, Protocol, ir
@@ -83,7 +83,7 @@ def _boxes_if_possible(
     save, without = options.save, replace(options, boxes=False)
     if options.engine != "native":
         return without, "only the native engine has them"
-    from ionian.model_check.explore.native.boxes import journal, premise  # noqa: PLC0415  # it loads LLVM
+    from ionian.model_check.explore.search.boxes import journal, premise  # noqa: PLC0415  # it loads LLVM
 
     inner = journal.for_states(save) if save else None
     if gave_up:
@@ -105,7 +105,7 @@ def _boxes_if_possible(
 def _is_as_written(save: Save | None) -> bool:
     if save is None or not save.resume:
         return False
-    from ionian.model_check.explore.native.storing import saved  # noqa: PLC0415  # it loads LLVM
+    from ionian.model_check.explore.search.storing import saved  # noqa: PLC0415  # it loads LLVM
 
     return saved.is_as_written(save)
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.infer.candidates.sifting import Sifting, sift
 from ionian.model_check.infer.confirming import confirm, proved_names
 from ionian.model_check.infer.language.phrases import predicates_of_text

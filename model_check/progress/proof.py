@@ -11,7 +11,7 @@ from typing import Any
 
 import z3
 
-from ionian.model_check.explore.cross_check import small_scopes
+from ionian.model_check.explore.interpreted.cross_check import small_scopes
 from ionian.model_check.progress.edges import growing_sorts
 from ionian.model_check.progress.playing import Played, play
 from ionian.model_check.progress.reading import selected, theorems_of

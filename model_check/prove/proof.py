@@ -17,7 +17,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ionian.model_check.explore.cross_check import (
+from ionian.model_check.explore.interpreted.cross_check import (
     EFFORT,
     Claim,
     CrossCheck,

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
-from ionian.model_check.explore.cross_check import CrossCheck
+from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.prove.arithmetic import arithmetic_of
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.inheritance import Inheritance

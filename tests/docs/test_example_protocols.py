@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian import Scope, check
-from ionian.model_check.explore.rule_removal import Experiment, run_experiment
+from ionian.model_check.rule_removal.experiments import Experiment, run_experiment
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, ir

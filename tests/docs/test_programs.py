@@ -32,8 +32,8 @@ SMALLER = {
     "-m tests.conformance.planted.mutants --write": (
         "-m tests.conformance.planted.mutants --write 'one vote too few'"
     ),
-    "-m tests.model_check.explore.boxes.random_clusters 0 500": (
-        "-m tests.model_check.explore.boxes.random_clusters 0 2"
+    "-m tests.model_check.explore.search.boxes.random_clusters 0 500": (
+        "-m tests.model_check.explore.search.boxes.random_clusters 0 2"
     ),
     "-m tests.model_check.tlc": "-m tests.model_check.tlc consensus 3",
     "-m tests.model_check.traces.random_traces 10000": (

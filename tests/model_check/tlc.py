@@ -15,7 +15,7 @@ import tempfile
 from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 
-from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import unread_history, without_history

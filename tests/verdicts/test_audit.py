@@ -5,14 +5,14 @@ import importlib
 import pytest
 
 from ionian import Scope, check
-from ionian.model_check.explore.audit.sample import Sample
 from ionian.model_check.explore.native.generating import ranges, refinement
-from ionian.model_check.explore.native.generating.codegen import Program
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
-from ionian.model_check.explore.reduction import messages
-from ionian.model_check.explore.reduction.abstract_run import Possibilities, _exceeds
-from ionian.model_check.explore.reduction.abstract_values import values
+from ionian.model_check.explore.prepare.reduction import messages
+from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities, _exceeds
+from ionian.model_check.explore.prepare.reduction.abstract_values import values
+from ionian.model_check.explore.search.audit.sample import Sample
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.spec.language import NotEnabled, Protocol
 from ionian.spec.paxos import Paxos
 
@@ -47,7 +47,7 @@ def miscompile(monkeypatch):
             return source.replace(old, new)
 
         monkeypatch.setattr(Program, "_text", text)
-        monkeypatch.setattr("ionian.model_check.explore.check._SECOND_OPINION", 0.0)
+        monkeypatch.setattr("ionian.model_check.checking.check._SECOND_OPINION", 0.0)
 
     return plant
 
@@ -92,7 +92,7 @@ def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
 
 def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught, changed):
     monkeypatch.setattr(
-        "ionian.model_check.explore.native.generating.codegen.guard_follows_store", lambda *_: False
+        "ionian.model_check.explore.search.program.codegen.guard_follows_store", lambda *_: False
     )
     body = "require(self.tries + 1 <= 2)\n        self.tries += 1"
     late = changed(

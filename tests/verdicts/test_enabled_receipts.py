@@ -2,8 +2,8 @@
 
 import pytest
 
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import method
 

@@ -8,9 +8,9 @@ import time
 import pytest
 
 from ionian import Scope, check, simulate
-from ionian.model_check.explore import check as checking
-from ionian.model_check.explore import time_limit
-from ionian.model_check.explore.search_caveats import UNAUDITED
+from ionian.model_check.checking import check as checking
+from ionian.model_check.explore.common import time_limit
+from ionian.model_check.explore.confirm.caveats import UNAUDITED
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.verdicts import verdict
 from ionian.spec.abstract.consensus import Consensus
@@ -105,6 +105,6 @@ def test_the_timeout_ends_the_writing_of_a_formula(command, judged, changed):
 
 @pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
 def test_the_timeout_ends_the_search_by_cpython(command, judged, monkeypatch):
-    monkeypatch.setattr("ionian.model_check.explore.cross_check._Search.run", for_ever)
+    monkeypatch.setattr("ionian.model_check.explore.interpreted.cross_check._Search.run", for_ever)
     status, _, caveats = judged(f"{command} lock.py --timeout 0.3")
     assert (status, "stopped: timeout" in caveats) == (3, True)

@@ -12,8 +12,8 @@ from functools import partial
 
 from ionian.conformance.raft.routes.follow import FILE, Cue, Route, stored_routes
 from ionian.conformance.raft.routes.goals import Goals
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.rule_removal import Experiment, experiments_for, run_experiment
+from ionian.model_check.checking.check import check
+from ionian.model_check.rule_removal.experiments import Experiment, experiments_for, run_experiment
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol, Scope, Step
 from ionian.spec.raft import AppendEntries, AppendReply, Raft, RequestVote, VoteReply

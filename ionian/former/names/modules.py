@@ -6,9 +6,13 @@ from ionian.former.names.dissolved import DISSOLVED
 
 
 def _into(former: str, present: str, modules: str) -> dict[str, str]:
-    """These modules have moved to another package. A dot before its name means a subpackage."""
+    """These modules have moved to another package. A dot before its name means a subpackage.
+
+    A module with a new name is written `former=present`.
+    """
     home = former + present if present.startswith(".") else present
-    return {f"{former}.{name}": f"{home}.{name}" for name in modules.split()}
+    pairs = (name.partition("=") for name in modules.split())
+    return {f"{former}.{old}": f"{home}.{new or old}" for old, _, new in pairs}
 
 
 def _from(module: str, names: str) -> dict[str, str]:
@@ -18,7 +22,8 @@ def _from(module: str, names: str) -> dict[str, str]:
 
 
 _ETCD = "ionian.spec.raft_family.etcd_raft"
-_NATIVE = "model_check.explore.native"
+_EXPLORE = "model_check.explore"
+_NATIVE, _SEARCH = f"{_EXPLORE}.native", f"{_EXPLORE}.search"
 _BEHAVIOUR, _SHARED = "model_check.behaviour", "model_check.shared"
 _LANGUAGE, _SYMBOLIC = "ionian.spec.language", "ionian.model_check.symbolic"
 
@@ -47,15 +52,36 @@ MOVED = {
     **_into(_BEHAVIOUR, f"{_SHARED}.running", "itf switches trace"),
     **_into(_BEHAVIOUR, f"{_SHARED}.verdicts", "gate no_effect redefined spec_caveats verdict"),
     **_into(_BEHAVIOUR, f"{_SHARED}.words", "caveats wording"),
-    **_into(_NATIVE, "model_check.explore", "cache"),
-    **_into(_NATIVE, ".compiling", "compiler kernel lowering orders runtime walk_kernel"),
-    **_into(_NATIVE, ".compiling", "wide_kernel"),
-    **_into(_NATIVE, ".generating", "actions codegen dead_messages doubtful_ends emitter"),
-    **_into(_NATIVE, ".generating", "expressions layout ranges refinement rewrites separable"),
-    **_into(_NATIVE, ".generating", "signatures symmetry values"),
-    **_into(_NATIVE, ".searching", "audited_walks engine explorer late on_disk probe"),
-    **_into(_NATIVE, ".searching", "random_walks state_graph"),
-    **_into(_NATIVE, ".storing", "chunks saved upgrade visited"),
+    # The model checker
+    **_into(_EXPLORE, ".common", "cache contract cost estimate ladder memory spec_digest"),
+    **_into(_EXPLORE, ".common", "time_limit spelling.copying=ir_copies liveness.wanted=temporal"),
+    **_into(_EXPLORE, ".confirm", "result search_caveats=caveats"),
+    **_into(_EXPLORE, ".interpreted", "cross_check random_walks shortening walk_guide"),
+    **_into(_EXPLORE, ".native", "kernel_types"),
+    **_into(_EXPLORE, ".prepare", "reduction settling=decided_properties spelling=normal_form"),
+    **_into(_EXPLORE, ".search", "audit earlier_edge interpreter parts=distributed"),
+    **_into(_EXPLORE, "model_check", "liveness"),
+    **_into(_EXPLORE, "model_check.checking", "check refine state_graph thorough"),
+    **_into(_EXPLORE, "model_check.rule_removal", "distinct_values fewer_actions removals"),
+    **_into(_EXPLORE, "model_check.rule_removal", "rule_removal=experiments"),
+    **_into(_EXPLORE, "model_check.simulation", "audit.walks=audit simulate"),
+    **_into(_NATIVE, ".compiling", "compiler kernel lowering orders runtime"),
+    **_into(_NATIVE, ".generating", "actions emitter expressions layout ranges refinement"),
+    **_into(_NATIVE, ".generating", "rewrites separable signatures symmetry values"),
+    **_into(_NATIVE, f"{_EXPLORE}.common", "cache"),
+    **_into(_NATIVE, _SEARCH, "boxes covering diagrams_for_paxos=diagrams storing"),
+    **_into(_NATIVE, _SEARCH, "random_walks=walks.compiled searching=breadth_first"),
+    **_into(_NATIVE, f"{_SEARCH}.breadth_first", "explorer late on_disk probe"),
+    **_into(_NATIVE, f"{_SEARCH}.program", "codegen dead_messages doubtful_ends engine"),
+    **_into(_NATIVE, f"{_SEARCH}.program", "walk_kernel wide_kernel"),
+    **_into(_NATIVE, f"{_SEARCH}.storing", "chunks saved upgrade visited"),
+    **_into(_NATIVE, "model_check.liveness", "state_graph=compiled_graph"),
+    **_into(_NATIVE, "model_check.simulation", "audited_walks"),
+    **_into(f"{_NATIVE}.compiling", f"{_SEARCH}.program", "search_kernel walk_kernel wide_kernel"),
+    **_into(f"{_NATIVE}.generating", f"{_SEARCH}.program", "codegen dead_messages doubtful_ends"),
+    **_into(f"{_NATIVE}.searching", _SEARCH, "engine=program.engine random_walks=walks.compiled"),
+    **_into(f"{_NATIVE}.searching", "model_check.liveness", "state_graph=compiled_graph"),
+    **_into(f"{_NATIVE}.searching", "model_check.simulation", "audited_walks"),
     # The proofs
     "proofs.any_raft": "proofs.raft.any_raft.proof",
     "proofs.deployed_raft": "proofs.raft.deployed.proof",
@@ -109,23 +135,24 @@ MOVED = {
     **_into("model_check.cli", "cli", "trace"),
     "model_check.cli.graph": "former.graph",
     "model_check.cli.specs": "model_check.shared.loading.specs",
-    "model_check.dead": "model_check.explore.reduction.dead_messages",
+    "model_check.dead": "model_check.explore.prepare.reduction.dead_messages",
     "model_check.explain": "model_check.shared.explaining.explain",
     **_into("model_check.linearizability", "model_check.histories", "checker edn models needs"),
     **_into("model_check.linearizability", "model_check.histories", "search"),
     "model_check.linearizability.report": "report.histories",
-    **_into("model_check.native", "model_check.explore.native.compiling", "kernel walk_kernel"),
-    **_into("model_check.native", "model_check.explore.native.generating", "actions codegen"),
+    **_into("model_check.native", "model_check.explore.native.compiling", "kernel"),
+    **_into("model_check.native", f"{_SEARCH}.program", "codegen walk_kernel"),
+    **_into("model_check.native", "model_check.explore.native.generating", "actions"),
     **_into("model_check.native", "model_check.explore.native.generating", "expressions layout"),
     **_into("model_check.native", "model_check.explore.native.generating", "symmetry values"),
-    "model_check.native.forgetting": "model_check.explore.native.generating.dead_messages",
+    "model_check.native.forgetting": "model_check.explore.search.program.dead_messages",
     "model_check.native.formulas": "model_check.explore.native.generating.rewrites",
     "model_check.native.mapping": "model_check.explore.native.generating.refinement",
-    "model_check.native.walker": "model_check.explore.native.searching.random_walks",
+    "model_check.native.walker": "model_check.explore.search.walks.compiled",
     "model_check.native.writer": "model_check.explore.native.generating.emitter",
-    "model_check.possibilities": "model_check.explore.reduction.abstract_run",
+    "model_check.possibilities": "model_check.explore.prepare.reduction.abstract_run",
     "model_check.pytest_helper": "report.testing",
-    "model_check.refine": "model_check.explore.refine",
+    "model_check.refine": "model_check.checking.refine",
     **_into("model_check.smt", "model_check.bounded", "bmc circuit induction"),
     "model_check.smt.arbitrary": "model_check.bounded.arbitrary_state",
     "model_check.smt.finite_refinement": "model_check.bounded.refinement",
@@ -151,7 +178,7 @@ MOVED = {
     "model_check.validation.run": "model_check.shared.given_steps.run",
     "model_check.validation.trace_check": "model_check.traces.validate",
     "model_check.validation.trace_report": "report.traces",
-    "model_check.walks": "model_check.explore.random_walks",
+    "model_check.walks": "model_check.explore.interpreted.random_walks",
     "spec.etcd_replication": "spec.raft_family.etcd_raft.replication",
 }
 """Both names are without `ionian.`. The modules of a package move with it."""
@@ -164,19 +191,19 @@ SPLIT = {
         "ionian.report.search_progress",
     ),
     "ionian.conformance.scenarios.cluster": ("ionian.conformance.scenarios.play",),
-    "ionian.model_check.explore.reduction.abstract_run": (
-        "ionian.model_check.explore.reduction.abstract_values",
+    "ionian.model_check.explore.prepare.reduction.abstract_run": (
+        "ionian.model_check.explore.prepare.reduction.abstract_values",
     ),
     "ionian.model_check.prove.proof": ("ionian.model_check.prove.result",),
     "ionian.proofs.paxos": ("ionian.proofs.paxos.proof",),
     "ionian.proofs.raft": ("ionian.proofs.raft.proof",),
     "ionian.conformance.judges.violation": ("ionian.conformance.scenarios.outcome",),
-    f"ionian.{_NATIVE}.compiling.kernel": (f"ionian.{_NATIVE}.compiling.search_kernel",),
-    f"ionian.{_NATIVE}.searching.engine": (
-        f"ionian.{_NATIVE}.storing.table",
+    f"ionian.{_NATIVE}.compiling.kernel": (f"ionian.{_SEARCH}.program.search_kernel",),
+    f"ionian.{_SEARCH}.program.engine": (
+        f"ionian.{_SEARCH}.storing.table",
         f"ionian.{_NATIVE}.choice",
     ),
-    f"ionian.{_NATIVE}.searching.explorer": (f"ionian.{_NATIVE}.choice",),
+    f"ionian.{_SEARCH}.breadth_first.explorer": (f"ionian.{_NATIVE}.choice",),
     f"{_SYMBOLIC}.shapes": (f"{_SYMBOLIC}.shapes.objects", f"{_SYMBOLIC}.shapes.kinds"),
     f"{_LANGUAGE}.protocol": (
         f"{_LANGUAGE}.decorators",
@@ -245,10 +272,14 @@ RENAMED = {
     "ionian.model_check": _from(
         "ionian", "Result Simulation Trace assert_holds check simulate state_graph"
     ),
+    f"ionian.{_NATIVE}": {
+        **_from(f"ionian.{_NATIVE}.choice", "explore explore_for source"),
+        **_from(f"ionian.{_SEARCH}.walks.compiled", "walk"),
+    },
     "ionian.model_check.bounded.values": _from("ionian.model_check.bounded.algebra", "Algebra"),
-    "ionian.model_check.explore.check": _from("ionian.model_check.explore.plan", "ENGINES"),
-    "ionian.model_check.explore.liveness.check": _from(
-        "ionian.model_check.explore.liveness.wanted", "wanted"
+    "ionian.model_check.checking.check": _from("ionian.model_check.explore.plan", "ENGINES"),
+    "ionian.model_check.liveness.check": _from(
+        "ionian.model_check.explore.common.temporal", "wanted"
     ),
     f"ionian.{_NATIVE}.compiling.lowering": _from(
         f"ionian.{_NATIVE}.compiling.instructions", "text_of"

@@ -6,13 +6,13 @@ import io
 
 from rich.console import Console
 
-from ionian.model_check.explore.refine import RefinementResult
-from ionian.model_check.explore.result import Result
-from ionian.model_check.explore.simulate import Simulation
+from ionian.model_check.checking.refine import RefinementResult
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.histories.checker import Result as HistoryResult
 from ionian.model_check.shared.explaining.lanes import diagram
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.shown import Shown
+from ionian.model_check.simulation.simulate import Simulation
 from ionian.model_check.traces.verdict import Result as TraceResult
 from ionian.report import check, histories, traces
 from ionian.report.counterexample import print_trace

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 
-from ionian.model_check.explore.rule_removal import experiments_for, run_experiment
 from ionian.model_check.prove.record_files import RECORDS
+from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.model_check.shared.verdicts.verdict import violation

@@ -71,8 +71,3 @@ Each of these parts imports only from those after it:
 - `generating/` writes the program, and `storing/` keeps the states.
 - `compiling/`: the compiler, and the loops that it compiles.
 """
-
-from ionian.model_check.explore.native.choice import explore, explore_for, source
-from ionian.model_check.explore.native.searching.random_walks import walk
-
-__all__ = ["explore", "explore_for", "source", "walk"]

@@ -4,26 +4,26 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ionian.model_check.explore.contract import Options, Outcome
-from ionian.model_check.explore.native.boxes.program import BoxProgram
-from ionian.model_check.explore.native.boxes.search import BoxSearch
-from ionian.model_check.explore.native.covering.program import CoveringProgram
-from ionian.model_check.explore.native.covering.search import CoveringSearch
-from ionian.model_check.explore.native.diagrams_for_paxos.handover import explore_with_diagrams
-from ionian.model_check.explore.native.diagrams_for_paxos.program import DiagramProgram
-from ionian.model_check.explore.native.diagrams_for_paxos.split import Unsuited
-from ionian.model_check.explore.native.generating.codegen import Program
+from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.native.generating.layout import Layout
-from ionian.model_check.explore.native.searching.engine import generating
-from ionian.model_check.explore.native.searching.explorer import Explorer
-from ionian.model_check.explore.native.searching.on_disk import SavedExplorer
-from ionian.model_check.explore.reduction.locality import NotLocal
-from ionian.model_check.explore.spelling.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.reduction.locality import NotLocal
+from ionian.model_check.explore.search.boxes.program import BoxProgram
+from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.covering.program import CoveringProgram
+from ionian.model_check.explore.search.covering.search import CoveringSearch
+from ionian.model_check.explore.search.diagrams.handover import explore_with_diagrams
+from ionian.model_check.explore.search.diagrams.program import DiagramProgram
+from ionian.model_check.explore.search.diagrams.split import Unsuited
+from ionian.model_check.explore.search.program.codegen import Program
+from ionian.model_check.explore.search.program.engine import generating
 from ionian.spec.language import Protocol, State
 
 
 def explore(protocol: Protocol, options: Options) -> Outcome:
-    """Breadth-first search with compiled code, in the order of `model_check/explore/contract.py`.
+    """Breadth-first search with compiled code, in the order of `explore/common/contract.py`.
 
     Raises ScopeError if the scope does not fit the layout, and IonianError if an expression has no
     value.

@@ -26,7 +26,7 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.impl.raft.state import State
-from ionian.model_check.explore.native.searching import explorer
+from ionian.model_check.explore.search.breadth_first import explorer
 from ionian.spec.abstract.consensus import Consensus
 from tests.terminal import ROOT, all_gone
 

@@ -13,7 +13,7 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from ionian.model_check.explore.refine import refine
+from ionian.model_check.checking.refine import refine
 from ionian.report.page import write_page
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import prove
-from ionian.model_check.explore.cross_check import small_scopes
+from ionian.model_check.explore.interpreted.cross_check import small_scopes
 from ionian.model_check.prove.ledger import read_ledger
 from ionian.model_check.prove.obligations import Obligation
 from ionian.model_check.prove.provable import check_provable

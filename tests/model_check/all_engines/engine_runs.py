@@ -17,8 +17,8 @@ from random_cases import Case
 from ionian import SpecError, check, refine, simulate
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.reduction.messages import message_sets
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.prove import proof
 from ionian.model_check.prove.obligations import INITIATION, Obligation
 from ionian.model_check.prove.prover import Limits, Prover

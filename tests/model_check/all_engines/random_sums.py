@@ -21,7 +21,7 @@ import differential
 from agreement import agree_folded
 from random_agreement import false_claims, is_proved
 
-from ionian.model_check.explore.contract import NotCompilable, Options
+from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.prover import Limits, Prover
 from ionian.model_check.shared.running.evaluation import ill_typed

@@ -24,8 +24,8 @@ from spec_families import FAMILIES
 from ionian import check, prove, refine, simulate
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
-from ionian.model_check.explore.removals import Removals
-from ionian.model_check.explore.rule_removal import experiments_for, run_experiment
+from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
+from ionian.model_check.rule_removal.removals import Removals
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.report.counterexample import print_trace
 from ionian.report.printing import console

@@ -71,7 +71,10 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
 
 
 PLANTED = {
-    "interpreter": ("ionian.model_check.explore.interpreter.Checks.state", lambda self, state: ""),
+    "interpreter": (
+        "ionian.model_check.explore.search.interpreter.Checks.state",
+        lambda self, state: "",
+    ),
     "native": (
         "ionian.spec.language.operators.Operators._IfExp",
         lambda self, node, type_: self.parse(node.orelse, type_),

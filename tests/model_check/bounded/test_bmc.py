@@ -16,7 +16,7 @@ from ionian.model_check.bounded import expressions as finite_expressions
 from ionian.model_check.bounded.bmc import BmcResult, bmc
 from ionian.model_check.bounded.circuit import TRUE
 from ionian.model_check.bounded.values import Domains, Truth
-from ionian.model_check.explore.rule_removal import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.abstract.consensus import Consensus

@@ -18,8 +18,8 @@ from agreement import random_case
 from ionian.model_check.bounded import bmc as engine
 from ionian.model_check.bounded.symmetry_breaking import Precedence
 from ionian.model_check.bounded.values import Element
-from ionian.model_check.explore import interpreter
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search import interpreter
 from ionian.spec.language import IonianError, Protocol, Scope, Set, Sort, action, invariant, ir
 
 DEPTH = 3

@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.explore import interpreter, native
-from ionian.model_check.explore.contract import Options, Progress
-from ionian.model_check.explore.estimate import estimate
+from ionian.model_check.explore import native
+from ionian.model_check.explore.common.contract import Options, Progress
+from ionian.model_check.explore.common.estimate import estimate
+from ionian.model_check.explore.search import interpreter
 from ionian.report.search_progress import progress_line
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos

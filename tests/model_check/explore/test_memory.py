@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from ionian.model_check.explore import memory
+from ionian.model_check.explore.common import memory
 from tests.most_memory import MOST
 
 MB = 1_000_000
@@ -42,7 +42,7 @@ def in_new_process(program: str) -> Any:
 
 
 SEARCH = """
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
 found = check(Paxos(Scope(acceptor=3, ballot=4, value=2)), engine="{engine}", workers={workers}, \
@@ -74,9 +74,9 @@ def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     """Both copies together never take more than the larger one."""
     before, after = in_new_process("""
 import numpy as np
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.native.searching import engine
-from ionian.model_check.explore.native.storing import table as storing
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search.breadth_first import engine
+from ionian.model_check.explore.search.storing import table as storing
 from ionian.spec.abstract.consensus import Consensus
 table = storing.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)
 table.room_for(1 << 14)  # the compiler needs memory too

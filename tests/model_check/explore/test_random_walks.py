@@ -6,9 +6,9 @@ from collections import Counter
 
 import numpy as np
 
+from ionian.model_check.explore.interpreted.random_walks import Draws, Task, Walker, walk
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.runtime import draw
-from ionian.model_check.explore.random_walks import Draws, Task, Walker, walk
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope

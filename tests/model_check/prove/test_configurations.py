@@ -3,7 +3,7 @@
 import pytest
 import z3
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.model_check.prove.obligations import UNTOUCHED, Obligation
 from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.prover import Limits, Prover

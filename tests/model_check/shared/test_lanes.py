@@ -11,8 +11,8 @@ import pytest
 from rich.console import Console
 
 from ionian import check
-from ionian.model_check.explore.distinct_values import with_distinct_values
-from ionian.model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from ionian.model_check.rule_removal.distinct_values import with_distinct_values
+from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.lanes import diagram
 from ionian.model_check.shared.explaining.rule_notes import rule_notes

@@ -12,7 +12,7 @@ import pytest
 
 from ionian import SpecError, check, refine
 from ionian.cli.watch import _texts
-from ionian.model_check.explore.refine import mapping_to
+from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.infer.candidates.sifting import with_templates
 from ionian.model_check.shared.loading import spec_modules
 from ionian.model_check.shared.loading.specs import file_of, find_protocol

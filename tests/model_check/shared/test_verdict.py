@@ -11,10 +11,10 @@ import pytest
 
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.refine import refine
-from ionian.model_check.explore.simulate import simulate
+from ionian.model_check.checking.check import check
+from ionian.model_check.checking.refine import refine
 from ionian.model_check.shared.verdicts.verdict import EngineResult, worst_status
+from ionian.model_check.simulation.simulate import simulate
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Protocol, Scope

@@ -15,9 +15,9 @@ from click.testing import CliRunner
 from ionian import Result, check
 from ionian.cli.export import export as export_command
 from ionian.cli.main import run
-from ionian.model_check.explore.check import explorer_of
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.refine import mapping_to, refine
+from ionian.model_check.checking.check import explorer_of
+from ionian.model_check.checking.refine import mapping_to, refine
+from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import without_history

@@ -25,9 +25,9 @@ from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, COLOUR, NODE, TERM, written
 
-from ionian.model_check.explore import interpreter
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.contract import Options, Outcome
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.search import interpreter
 from ionian.model_check.tla import export, expressions
 from ionian.model_check.tla.layout import atom
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError

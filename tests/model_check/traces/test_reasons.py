@@ -10,7 +10,7 @@ import pytest
 
 from ionian.cli import trace
 from ionian.cli.main import run
-from ionian.model_check.explore.rule_removal import experiments_for
+from ionian.model_check.rule_removal.experiments import experiments_for
 from ionian.model_check.traces.raft_rules import NAMED
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft

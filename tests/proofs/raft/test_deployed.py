@@ -8,7 +8,7 @@ from types import FunctionType
 import pytest
 import z3
 
-from ionian.model_check.explore.cross_check import Claim, cross_check
+from ionian.model_check.explore.interpreted.cross_check import Claim, cross_check
 from ionian.model_check.prove.arithmetic import arithmetic_of
 from ionian.model_check.prove.ledger import read_ledger
 from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched

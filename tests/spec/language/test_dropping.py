@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.spec.language import Scope, ScopeError
 
 LAMP = '''from __future__ import annotations

@@ -13,7 +13,7 @@ import pytest
 
 from ionian import Map, Scope, ScopeError, SpecError, check, prove
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.explore.spec_digest import spec_digest
+from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.model_check.tla import export
 from ionian.spec.language.protocol import refresh
@@ -133,7 +133,7 @@ def test_the_digest_is_the_same_in_every_process(load_spec):
     program = (
         "import sys, pathlib;"
         "from ionian.model_check.shared.loading.spec_modules import import_file;"
-        "from ionian.model_check.explore.spec_digest import spec_digest;"
+        "from ionian.model_check.explore.common.spec_digest import spec_digest;"
         "print(spec_digest(import_file(pathlib.Path(sys.argv[1])).Flood.ir))"
     )
     for seed in ("1", "2"):

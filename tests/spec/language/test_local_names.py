@@ -5,8 +5,8 @@ import textwrap
 import pytest
 
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Options
 from ionian.spec.language import SpecError
 from tests.model_check.explore.native.differential import compare
 

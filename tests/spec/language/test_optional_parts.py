@@ -5,7 +5,7 @@ import pytest
 from ionian import check
 from ionian.cli.protocols import build
 from ionian.explorer.address import read_address
-from ionian.model_check.explore.ladder import Ladder
+from ionian.model_check.explore.common.ladder import Ladder
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Scope, ScopeError, SpecError
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos

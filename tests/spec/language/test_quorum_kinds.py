@@ -5,7 +5,7 @@ import pytest
 from ionian import Scope, ScopeError, SpecError, check, prove
 from ionian.cli.main import run
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
 from ionian.spec.quorums import weighted
 from tests.model_check.explore.native.differential import compare
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.refine import refine
+from ionian.model_check.checking.check import check
+from ionian.model_check.checking.refine import refine
+from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.progress.checking import check_progress
 from ionian.model_check.shared.explaining.refusal import refusal
 from ionian.model_check.shared.verdicts.redefined import replaced_methods

@@ -9,7 +9,7 @@ from inspect import signature
 
 import pytest
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import Scope, Window, action, require

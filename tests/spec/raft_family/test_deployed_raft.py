@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.spec.language import Scope, ir
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft

@@ -2,8 +2,8 @@
 
 import pytest
 
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.rule_removal import EXPERIMENTS, run_experiment
+from ionian.model_check.checking.check import check
+from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
 from ionian.model_check.shared.explaining.lanes import diagram
 from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
 from ionian.spec.abstract.replicated_log import Value

@@ -15,7 +15,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from etcd_play import BOUNDS, STAGED, Play, restore, snapshot, snapshot_under_way
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import Scope, is_majority
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft

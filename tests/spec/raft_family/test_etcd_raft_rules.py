@@ -17,7 +17,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from etcd_play import BOUNDS, Kept, Play, follow, hand_over, handed_over
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from ionian.spec.raft_family.etcd_raft.records import Kind

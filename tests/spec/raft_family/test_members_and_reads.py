@@ -4,7 +4,7 @@ recorded run.
 
 import pytest
 
-from ionian.model_check.explore.check import check
+from ionian.model_check.checking.check import check
 from ionian.model_check.shared.running import itf
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import Scope, ScopeError

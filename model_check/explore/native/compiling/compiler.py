@@ -33,7 +33,7 @@ import llvmlite
 import numpy as np
 from llvmlite import binding as llvm
 
-from ionian.model_check.explore import cache
+from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
 from ionian.model_check.explore.native.compiling.signatures import Signature

@@ -13,7 +13,7 @@ from types import FunctionType, ModuleType
 
 import numpy as np
 
-from ionian.model_check.explore import kernel_types
+from ionian.model_check.explore.native import kernel_types
 from ionian.model_check.explore.native.compiling import (
     expressions,
     instructions,

@@ -24,18 +24,18 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.kernel_types import (
+from ionian.model_check.explore.native.compiling.runtime import (
+    extra_at,
+    insert_print,
+    print_at,
+)
+from ionian.model_check.explore.native.kernel_types import (
     Array,
     Hash,
     PrintArray,
     UInt8,
     Word,
     generated,
-)
-from ionian.model_check.explore.native.compiling.runtime import (
-    extra_at,
-    insert_print,
-    print_at,
 )
 
 # Positions in `notes`. The first two count the rows of the batch and their words.

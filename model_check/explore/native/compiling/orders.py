@@ -6,12 +6,8 @@ elements at the places i and i + 1 have equal signatures.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    Word,
-)
 from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 
 IN_ORDER = 0x76543210
 NO_ORDER = -1

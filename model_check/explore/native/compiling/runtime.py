@@ -17,13 +17,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.kernel_types import (
-    Array,
-    Hash,
-    Int32,
-    PrintArray,
-    Word,
-)
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Int32, PrintArray, Word
 
 TAG_SHIFT = 56
 """A word of a tail has the number of its variable from this bit on."""

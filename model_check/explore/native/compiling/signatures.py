@@ -14,8 +14,8 @@ from typing import NoReturn, Union
 
 import numpy as np
 
-from ionian.model_check.explore.kernel_types import Array
-from ionian.model_check.explore.walk_guide import Numbers
+from ionian.model_check.explore.interpreted.walk_guide import Numbers
+from ionian.model_check.explore.native.kernel_types import Array
 
 Signature = tuple[tuple[str, bool], ...]
 """For each parameter or result: the name of its NumPy type, and whether it is an array."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
-from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, WORDS
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
 from ionian.model_check.explore.native.generating.expressions import Translator

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from ionian.model_check.explore.cost import is_costly
+from ionian.model_check.explore.common.cost import is_costly
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.spec.language import ir
 from ionian.spec.language.types import Type

@@ -28,7 +28,7 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
-from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.spec.language import Protocol, ScopeError, Seq, State, Window, ir
 from ionian.spec.language.edge.flow import sort_of_sum

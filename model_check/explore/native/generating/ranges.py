@@ -15,7 +15,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path

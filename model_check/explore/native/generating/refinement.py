@@ -8,7 +8,7 @@ nothing is cached.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator

@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ionian.model_check.explore.contract import NotCompilable
+from ionian.model_check.explore.common.contract import NotCompilable
+from ionian.model_check.explore.common.ir_copies import ReadBefore
 from ionian.model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import (
@@ -23,7 +24,6 @@ from ionian.model_check.explore.native.generating.emitter import (
 )
 from ionian.model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.rewrites import has_member
-from ionian.model_check.explore.spelling.copying import ReadBefore
 from ionian.spec.language import ir
 from ionian.spec.language.edge.conditions import in_numbers
 from ionian.spec.language.errors import short_path

@@ -20,10 +20,11 @@ from typing import Any
 
 import numpy as np
 
-from ionian.model_check.explore import interpreter, native
-from ionian.model_check.explore import random_walks as walks
-from ionian.model_check.explore.contract import Options, Outcome
-from ionian.model_check.explore.random_walks import Task, Walked
+from ionian.model_check.explore import native
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.interpreted import random_walks as walks
+from ionian.model_check.explore.interpreted.random_walks import Task, Walked
+from ionian.model_check.explore.search import interpreter
 from ionian.spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
 from ionian.spec.language.types import (
     BoolType,

@@ -12,11 +12,11 @@ from unittest import mock
 
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.generating import actions
-from ionian.model_check.explore.native.generating.codegen import Program
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.model_check.explore.native.generating.symmetry import Orbit
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.spec.language import ir
 from ionian.spec.language.types import SortType
 

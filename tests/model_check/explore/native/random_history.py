@@ -13,8 +13,8 @@ from random_liveness import Endless, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, NODE, TERM
 
-from ionian.model_check.explore import interpreter
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search import interpreter
 from ionian.spec.language import Protocol, SpecError
 from tests.spec_files import load
 

@@ -13,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 import corners
 from differential import compare, uncompiled
 
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
 
 
 @pytest.mark.slow

@@ -21,14 +21,15 @@ import numpy as np
 import pytest
 
 from ionian.cli import main
-from ionian.model_check.explore.check import check
-from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.native import explore
-from ionian.model_check.explore.native.generating.codegen import Program
-from ionian.model_check.explore.native.searching import engine, explorer, on_disk
-from ionian.model_check.explore.native.searching.on_disk import SavedExplorer
-from ionian.model_check.explore.native.storing import saved
-from ionian.model_check.explore.native.storing.chunks import FINGERPRINT
+from ionian.model_check.explore.search.breadth_first import explorer, on_disk
+from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.program import engine
+from ionian.model_check.explore.search.program.codegen import Program
+from ionian.model_check.explore.search.storing import saved
+from ionian.model_check.explore.search.storing.chunks import FINGERPRINT
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
@@ -358,7 +359,7 @@ def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
 KILLED = """
 import os, sys
 from ionian.cli.main import run
-from ionian.model_check.explore.native.searching import on_disk
+from ionian.model_check.explore.search.breadth_first import on_disk
 
 def count(frame, event, argument):
     global left

@@ -14,7 +14,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from differential import compare, uncompiled
 from shipped import SMALL, fitting
 
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft

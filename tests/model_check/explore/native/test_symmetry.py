@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from differential import uncompiled
 
 from ionian.model_check.explore import native
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft

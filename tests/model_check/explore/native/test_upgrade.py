@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.explore.contract import Options, Save
+from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.native import explore
 from ionian.spec.language import IonianError
 from tests.search_modes import answer, in_parts

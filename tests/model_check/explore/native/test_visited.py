@@ -13,9 +13,10 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from differential import random_state
 
-from ionian.model_check.explore import interpreter, native
-from ionian.model_check.explore.contract import Options
-from ionian.model_check.explore.interpreter import permutations, permute
+from ionian.model_check.explore import native
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search import interpreter
+from ionian.model_check.explore.search.interpreter import permutations, permute
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope, State
 

@@ -12,9 +12,9 @@ from differential import compare_walks
 
 from ionian import simulate
 from ionian.model_check.explore import native
-from ionian.model_check.explore.contract import Progress
-from ionian.model_check.explore.native.searching import random_walks as walker
-from ionian.model_check.explore.random_walks import Task
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.interpreted.random_walks import Task
+from ionian.model_check.explore.search.walks import compiled as walker
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
@@ -75,7 +75,7 @@ def test_interrupted(monkeypatch):
 
 
 def test_the_end_of_memory_ends_the_walks(monkeypatch):
-    monkeypatch.setattr("ionian.model_check.explore.memory.limit_of", lambda _: 80_000)
+    monkeypatch.setattr("ionian.model_check.explore.common.memory.limit_of", lambda _: 80_000)
     result = simulate(Paxos(PAXOS), walks=1_000_000)
     assert (result.verdict, result.stopped) == ("inconclusive", "memory limit of 80 KB")
     assert result.steps > 0

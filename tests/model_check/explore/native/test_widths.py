@@ -8,7 +8,7 @@ from types import ModuleType
 import pytest
 
 from ionian import check, simulate
-from ionian.model_check.explore.contract import Options
+from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native import explore
 from ionian.spec.language import Scope, ScopeError
 

@@ -1,0 +1,1 @@
+"""What all stages share: the options and outcomes of a search, and its limits."""

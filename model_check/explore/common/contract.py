@@ -1,0 +1,323 @@
+"""The options and the result of a search, and the order of states that both explorers follow.
+
+The order is breadth-first. It is the same in every engine and for every number of workers:
+
+1. The initial states are level 0, in the order of `Protocol.initial_states()`. Each is checked
+   against the type invariant, then against the invariants in the order of their definition.
+2. The states of a level are expanded in the order in which they were found. The steps of a state
+   are taken in the order of `Protocol.successors()`. Each step counts as generated and is checked
+   against the action properties. A new state counts as distinct, is checked against the invariants,
+   and joins the next level.
+3. A state that violates a named constraint, or lies at the depth limit, is counted and checked but
+   not expanded.
+4. If no step is enabled in a state that is expanded, the protocol ends there. This is a violation
+   with the name `deadlock`, unless a `@may_end` of the spec is true, or a step would leave the
+   scope. Such ends of the scope are counted. Deadlocks are checked if `deadlock` asks.
+5. With partial-order reduction (`explore/prepare/reduction/messages.py`), dead messages are
+   removed from every state. If a state has steps that only add messages, only the first of them is
+   generated and checked. It keeps its position among `Protocol.successors()`. If messages can die,
+   each new state is also checked against the action properties, as a stutter.
+6. The first violation in this order is reported. Its level is finished first, so the figures do not
+   depend on the number of workers. With symmetry, states that are permutations of each other count
+   as one.
+"""
+
+from __future__ import annotations
+
+import typing
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ionian.model_check.explore.common.time_limit import searching, seconds_with_preparation
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.process.progress import announce, doing
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.spec.language import ScopeError, State, ir
+from ionian.spec.language.errors import short_path
+
+BY_STUTTER = "on a stutter: "
+"""The start of a violation's name if an action property forbids a step that changes nothing.
+
+`eager` drops dead messages, and so leaves out their receipts, which are such steps. It therefore
+tries a stutter in every state. Only a search without `eager` can tell whether one is possible.
+"""
+
+
+@dataclass(frozen=True)
+class Progress:
+    """The figures of a running search.
+
+    `memory` is the bytes held, and `frontier` is a number of states. `busiest_action` is the most
+    frequent one, and `expected` bounds the states to expect (`estimate.py`).
+    """
+
+    depth: int
+    distinct_states: int
+    generated_states: int
+    seconds: float
+    memory: int
+    frontier: int
+    busiest_action: str
+    expected: tuple[int, int] | None = None
+    cover: bool = False
+    boxes: bool = False
+    diagrams: bool = False
+
+
+@dataclass(frozen=True)
+class Save:
+    """The folder in which a search is saved, and whether to resume the search that is there."""
+
+    folder: Path
+    resume: bool = False
+
+    @property
+    def about(self) -> Path:
+        """The file that says which search the folder holds."""
+        return self.folder / "search.json"
+
+
+@dataclass(frozen=True)
+class Options:
+    """The options of a search.
+
+    Attributes:
+        max_memory: The most memory that this process may hold, in bytes; None for four fifths of
+            the machine's or the container's.
+        max_time: The most seconds to search.
+        times_preparation: Whether `max_time` also covers what comes before the first state.
+        save: Where the search is saved, so that it can go on after an early end; native engine
+            only.
+        start: The states at which the search begins; None for the initial states.
+        properties: The invariants and action properties to check; None for all.
+        deadlock: Check for deadlocks. Partial-order reduction would hide some, so `eager` excludes
+            it.
+        constraints: The protocol's constraints that bound the search.
+        refinement: A refinement mapping, against which every step is checked. A step that the
+            abstract protocol does not allow violates a property with the mapping's name.
+        ignored: The history variables that were taken out of the protocol
+            (`model_check/shared/running/history.py`).
+        unfair: The actions whose fairness does not count, when temporal properties are checked.
+        audit: Let CPython repeat a sample, if no violation is found (`explore/search/audit`).
+        eager: Turn on partial-order reduction and drop dead messages
+            (`explore/prepare/reduction/messages.py`).
+        cover: With `eager`, leave out states that only lack messages. This search has its own order
+            (`explore/search/covering/`).
+        boxes: With `cover`, keep a set of local states for each node
+            (`explore/search/boxes/`).
+        diagrams: Keep sets of states as decision diagrams; None does so once the search is large
+            (`explore/search/diagrams/`).
+    """
+
+    engine: str = "native"
+    symmetry: bool = False
+    eager: bool = False
+    workers: int = 1
+    max_depth: int | None = None
+    max_memory: int | None = None
+    max_time: float | None = None
+    constraints: tuple[str, ...] = ()
+    properties: tuple[str, ...] | None = None
+    deadlock: bool = False
+    unfair: tuple[str, ...] = ()
+    ignored: tuple[str, ...] = ()
+    start: tuple[State, ...] | None = None
+    refinement: str | None = None
+    save: Save | None = None
+    progress: Callable[[Progress], None] | None = field(default=None, compare=False)
+    audit: bool = False
+    cover: bool = False
+    times_preparation: bool = True
+    boxes: bool = False
+    as_written: bool = False
+    """For a search that version 0.3 has saved: no respelling, and no property watches messages."""
+    diagrams: bool | None = False
+
+
+@dataclass
+class ActionCoverage:
+    """How often an action was evaluated, was enabled, and led to a new state.
+
+    Each tuple of arguments that was tried counts as one evaluation.
+    """
+
+    evaluated: int = 0
+    enabled: int = 0
+    new: int = 0
+
+
+@dataclass(frozen=True)
+class Violation:
+    """A violated property and the path to it.
+
+    `path[0]` is the number of the initial (or start) state. Each further number is the position of
+    a step among `Protocol.successors()` of the state before it, counted from 0. A search with
+    covering gives the `trace` instead.
+    """
+
+    property: str
+    path: tuple[int, ...]
+    trace: Trace | None = None
+
+
+@dataclass
+class Figures:
+    """The figures that searches and random walks share.
+
+    `stopped` says why one ended early; it is empty if it was completed. `left_scope` names the
+    actions that would have left the scope somewhere.
+    """
+
+    distinct_states: int = 0
+    seconds: float = 0.0
+    compile_seconds: float = 0.0
+    stopped: str = ""
+    violation: Violation | None = None
+    coverage: dict[str, ActionCoverage] = field(default_factory=dict)
+    witnesses: dict[str, int | None] = field(default_factory=dict)
+    left_scope: set[str] = field(default_factory=set)
+    warnings: list[str] = field(default_factory=list)
+
+
+@dataclass
+class Outcome(Figures):
+    """The result of a search.
+
+    `exact` is true if states were compared in full, not by fingerprint. `scope_ends` counts the
+    states in which the only steps would leave the scope, if deadlocks were checked. `levels` has
+    the number of new states at each depth.
+    """
+
+    generated_states: int = 0
+    depth: int = 0
+    levels: list[int] = field(default_factory=list)
+    memory: int = 0
+    exact: bool = False
+    fingerprint_bits: int = 64
+    scope_ends: int = 0
+    temporal: tuple[str, ...] = ()
+    """The temporal properties that were checked."""
+    lasso: Trace | None = None
+    """A fair behaviour that violates one of them."""
+    vacuous: tuple[str, ...] = ()
+    """The properties marked `@leads_to` whose first condition was never true."""
+    endless_ends: int = 0
+    """How many ends of endless behaviours were no counterexamples, only because the scope stops
+    them there.
+    """
+    unjudged: Trace | None = None
+    """One of these behaviours. `violates` names the property that it leaves open."""
+    hidden: str = ""
+    """What history beyond the scope has kept from being judged, in words."""
+    sample: list[State] = field(default_factory=list, repr=False, compare=False)
+    """The states that CPython has audited."""
+    stopped_in_audit: bool = False
+    """Whether all states were visited before the search was stopped."""
+    boxes: bool = False
+    """Whether the figures count boxes in place of states."""
+    loose: tuple[str, ...] = ()
+    """The kinds of messages and the actions by which the boxes also hold unreachable states."""
+    diagrams: bool = field(default=False, kw_only=True)
+    """Whether the states were kept in diagrams. `coverage` then counts only enabled steps."""
+    no_diagrams: str = field(default="", kw_only=True)
+    """Why the search had no diagrams, although they were asked for or it was large."""
+    depths_are_bounds: bool = field(default=False, kw_only=True)
+    """Whether `depth` and the depths of witnesses are only lower bounds."""
+
+    @property
+    def found_nothing(self) -> bool:
+        """Whether the search was completed without a violation."""
+        return self.violation is None and self.lasso is None and not self.stopped
+
+
+F = typing.TypeVar("F", bound=Figures)
+
+
+class NotCompilable(ScopeError):
+    """The native engine has no room for a protocol at its scope.
+
+    The interpreter has no such limit.
+    """
+
+    advice = ""
+
+    def __str__(self) -> str:
+        return f"{self.args[0]}; use --engine interpreter{self.advice}"
+
+    def blame(self, place: ir.Place, instead: str) -> None:
+        """Name the line that has no room, unless a part of it is named already."""
+        if place.file and not self.advice:
+            self.advice = f". At {short_path(place.file)}:{place.line}, {instead}."
+
+
+def with_some_engine(engine: str, run: Callable[[str], F]) -> F:
+    """Run a search or random walks with an engine.
+
+    If the native one cannot, the interpreter answers, with a warning.
+    """
+    try:
+        return run(engine)
+    except NotCompilable as error:
+        warning = f"{error.args[0]}; using the interpreter, which is much slower{error.advice}"
+    announce(warning)
+    with doing(warning):
+        found = run("interpreter")
+    found.warnings.append(warning)
+    return found
+
+
+class Stopped(Exception):
+    """Ends a search early. The text is the reason."""
+
+
+class WorkerLost(Exception):
+    """A worker or its machine is gone, or does not answer."""
+
+
+def end_after(limit: float | None, seconds: float) -> None:
+    """End the search if it has taken more seconds than the limit."""
+    if limit is not None and max(seconds, seconds_with_preparation()) > limit:
+        raise Stopped(f"time limit of {limit:g} s")
+
+
+@contextmanager
+def ending_in_order(found: Figures | EngineResult) -> Iterator[None]:
+    """End the body, a search, at a limit, at Ctrl-C or when memory runs out, and note the reason.
+
+    All figures so far are kept.
+    """
+    try:
+        with report.search(), searching():
+            yield
+    except Stopped as reason:
+        found.stopped = str(reason)
+    except KeyboardInterrupt:
+        found.stopped = "interrupted"
+    except MemoryError:
+        found.stopped = "out of memory"
+
+
+@contextmanager
+def auditing(outcome: Outcome) -> Iterator[None]:
+    """Like `ending_in_order`, for the audit of a search that has found nothing."""
+    with ending_in_order(outcome):
+        yield
+    outcome.stopped_in_audit = bool(outcome.stopped)
+
+
+def interruptible(search: Callable[[], F], nothing: F) -> F:
+    """Run a search.
+
+    If it is interrupted while its program is still being compiled, return `nothing` with the
+    reason.
+    """
+    try:
+        return search()
+    except (KeyboardInterrupt, MemoryError) as reason:
+        nothing.stopped = (
+            "interrupted" if isinstance(reason, KeyboardInterrupt) else "out of memory"
+        )
+        return nothing

@@ -1,0 +1,45 @@
+"""Which temporal properties a search checks. Every command asks, so this imports no NumPy."""
+
+from __future__ import annotations
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import IonianError, Protocol, ir
+
+
+def temporal(protocol: Protocol) -> tuple[ir.Property, ...]:
+    """The temporal properties of a protocol."""
+    return tuple(p for p in protocol.ir.properties if p.kind in ir.TEMPORAL)
+
+
+def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
+    """The temporal properties to check.
+
+    None if the search is reduced or bounded. Raises IonianError if one was asked for by name
+    nevertheless.
+    """
+    names = tuple(
+        p.name
+        for p in temporal(protocol)
+        if options.properties is None or p.name in options.properties
+    )
+    Fairness(protocol, options.unfair)  # raises its errors before a long search
+    hinders = {
+        "--symmetry": options.symmetry,
+        "--eager": options.eager,
+        "--max-depth": options.max_depth is not None,
+        "--constraint": bool(options.constraints),
+        "--from": options.start is not None,
+    }
+    found = [option for option, used in hinders.items() if used]
+    if found and names and options.properties is not None:
+        raise IonianError(
+            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. "
+            f"Leave {found[0]} out."
+        )
+    if options.unfair and (found or not names):
+        raise IonianError(
+            "--unfair is about liveness, and this search checks none. "
+            f"Leave {found[0] if names else '--unfair'} out."
+        )
+    return () if found else names

@@ -1,0 +1,1 @@
+"""The last stage: CPython replays a violation, and the result is built."""

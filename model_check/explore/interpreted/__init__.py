@@ -1,0 +1,1 @@
+"""Runs a spec under CPython. This defines what the spec means."""

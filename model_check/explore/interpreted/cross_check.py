@@ -1,0 +1,325 @@
+"""A short search by CPython: the second witness of `prove`, `bmc` and `induct`.
+
+A solver's green rests on the parser and on a translation. This search calls the spec's own
+methods instead. It goes breadth first, then takes deep walks that prefer rare actions. Its work
+is bounded by counts and its choices are seeded, so it gives the same answer on every machine.
+"""
+
+from __future__ import annotations
+
+import math
+import random
+from collections import Counter, deque
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from ionian.model_check.explore.common.cost import COSTLY, Costs
+from ionian.model_check.explore.search.interpreter import Checks, RefinementMapping
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.model_check.shared.process.progress import verdict_is_known
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.gate import no_step
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.model_check.shared.verdicts.verdict import as_json, confirm
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.spec.language import Protocol, Scope, ScopeError, State, Step, ir
+from ionian.spec.language.choices import initial_choices
+from ionian.spec.language.sizing import kind_names
+from ionian.spec.language.states import within_scope
+
+EFFORT = 40_000
+"""The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""
+_PROPERTY = 2
+_NODES_PER_STEP = 100
+_MAPPING = 20
+_ABSTRACT_STEP = 5
+"""The work of mapping a step to an abstract protocol, and of trying one abstract step."""
+_WALK = 200
+"""The most steps of a walk."""
+_WIDEST = 1_000
+"""If an action has more tuples of arguments than this, a sample of them is tried."""
+_MOST_FIRST = 5_000
+"""The most choices of maps and records for `init`, in each small scope after the first."""
+_SIZES = ((2, 2), (3, 3), (1, 1), (1, 3), (4, 2), (5, 5))
+"""The small scopes of a proof: the size of unordered sorts, and that of ordered ones."""
+
+
+@dataclass(frozen=True)
+class Claim:
+    """A solver's claim: these properties and refinement mappings hold, within these bounds."""
+
+    names: Collection[str]
+    constraints: tuple[str, ...] = ()
+    max_depth: int | None = None
+    start: Trace | None = None
+    history_fits: bool = True
+    """Whether the solver has shown that history stays within the scope."""
+
+
+@dataclass(frozen=True)
+class Searched:
+    """The search of one scope. It is `complete` if it saw every state within the claim's bounds."""
+
+    scope: dict[str, int]
+    states: int
+    depth: int
+    walks: int
+    complete: bool
+    has_steps: bool = True
+
+
+@dataclass(frozen=True)
+class Refutation:
+    """A run that refutes the claim. A property has an `explanation`, a mapping has `images`."""
+
+    trace: Trace
+    explanation: Explanation | None = None
+    images: tuple[State, ...] = ()
+
+
+@dataclass(frozen=True)
+class CrossCheck:
+    """What CPython searched, and the violation that it found, if any."""
+
+    searched: tuple[Searched, ...] = ()
+    seed: int = 0
+    refutation: Refutation | None = None
+
+    @property
+    def states(self) -> int:
+        """The number of checked states in all scopes. 0 if no scope has an initial state."""
+        return sum(each.states for each in self.searched)
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether there are first states, and it is certain that none of them has a step."""
+        return self.states > 0 and all(
+            each.complete and not each.has_steps for each in self.searched
+        )
+
+    def obstacles(self) -> Iterator[Caveat]:
+        """What the search has found against a green verdict, short of a violation."""
+        if self.is_stuck:
+            yield no_step()
+
+    def to_json(self) -> dict[str, object]:
+        """The scopes and the violation as JSON values."""
+        violation = None
+        if self.refutation is not None:
+            trace = self.refutation.trace
+            where = {"property": trace.violates, "scope": dict(trace.origin.scope.sizes)}
+            violation = where | as_json(self.refutation)
+        return {"seed": self.seed, "searched": as_json(self.searched), "violation": violation}
+
+
+def cross_check(
+    protocols: Sequence[Protocol],
+    claim: Claim,
+    *,
+    seed: int = 0,
+    effort: int = EFFORT,
+) -> CrossCheck:
+    """Try to refute a claim in some scopes. Raises SpecError if an expression has no value."""
+    searched = []
+    for done, protocol in enumerate(protocols):
+        share = effort // (len(protocols) - done)
+        search = _Search(protocol, claim, seed, share)
+        searched.append(search.run())
+        if search.refutation is not None:
+            return CrossCheck(tuple(searched), seed, search.refutation)
+        effort -= min(share, search.spent)
+    return CrossCheck(tuple(searched), seed)
+
+
+def small_scopes(spec: type[Protocol], without: Collection[str] = ()) -> list[Protocol]:
+    """A spec at its default scope, and at scopes with 1 to 5 elements in each sort."""
+    default = {} if spec.default_scope is None else dict(spec.default_scope.sizes)
+    scopes = [default] if default else []
+    default = {name: size for name, size in default.items() if name not in kind_names(spec.ir)}
+    for unordered, ordered in _SIZES:
+        sorts = spec.sort_names().items()
+        sizes = {name: ordered if sort.ordered else unordered for name, sort in sorts}
+        on = {name: 1 for name, _ in spec.ir.switches}
+        scopes.append(spec.scope_names() | default | sizes | on)
+    found: list[Protocol] = []
+    for sizes in scopes:
+        try:
+            protocol = spec(Scope(**sizes), without=tuple(without))
+            initial_choices(protocol.ir.init, protocol.context, _MOST_FIRST if found else None)
+        except ScopeError:
+            continue  # the scope lacks an element that the spec names, or is not small
+        if not unmet(protocol) and all(protocol.scope != other.scope for other in found):
+            found.append(protocol)
+    return found
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Visit:
+    """A state, with the run that led to it."""
+
+    state: State
+    depth: int = 0
+    before: _Visit | None = None
+    step: Step | None = None
+
+
+class _Search:
+    """The search of one scope."""
+
+    def __init__(self, protocol: Protocol, claim: Claim, seed: int, effort: int) -> None:
+        self.protocol, self.claim, self.effort = protocol, claim, effort
+        self.checks = Checks(protocol, tuple(claim.names), claim.constraints)
+        mapped = [r.name for r in protocol.ir.refinements if r.name in claim.names]
+        self.mappings = [RefinementMapping(protocol, name) for name in mapped]
+        self.values = {a.name: _fixed_domains(protocol, a) for a in protocol.ir.actions}
+        self.for_state = _work(protocol, self.checks.invariants)
+        self.for_step = _work(protocol, self.checks.action_properties)
+        self.dice = random.Random(seed)
+        self.seen: set[State] = set()
+        self.images: set[State] = set()
+        self.taken = Counter[str]()
+        self.spent = self.depth = 0
+        self.sampled = self.has_steps = False
+        self.refutation: Refutation | None = None
+
+    def run(self) -> Searched:
+        """Spend half of the effort breadth first, and the rest on walks."""
+        start, loose = self.claim.start, not self.claim.history_fits
+        with guarded(self.protocol, "init", None):
+            first = [start.states[-1]] if start else self.protocol.initial_states(any_history=loose)
+        complete = self._breadth_first(first) and not self.sampled
+        walks = 0
+        while not complete and self._within(self.effort):
+            self._walk(_Visit(self.dice.choice(first)))
+            walks += 1
+        sizes = dict(self.protocol.scope.sizes)
+        return Searched(sizes, len(self.seen), self.depth, walks, complete, self.has_steps)
+
+    def _within(self, effort: int) -> bool:
+        return self.refutation is None and self.spent < effort
+
+    def _breadth_first(self, first: list[State]) -> bool:
+        """Search level by level. Returns whether no state is left."""
+        waiting = deque[Iterator[_Visit]]([map(_Visit, first)])
+        while waiting and self._within(self.effort // 2):
+            visit = next(waiting[0], None)
+            if visit is None:
+                waiting.popleft()
+            elif self._check(visit):
+                waiting.append(self._successors(visit, self.protocol.ir.actions))
+        return not waiting
+
+    def _walk(self, visit: _Visit) -> None:
+        """Take random steps to states that are new in this walk, rare actions first."""
+        self._check(visit)
+        passed = {visit.state}
+        while visit.depth < _WALK and self._within(self.effort):
+            actions = sorted(self.protocol.ir.actions, key=self._turn)
+            steps = self._successors(visit, actions, shuffled=True)
+            after = next((each for each in steps if each.state not in passed), None)
+            if after is None or after.step is None:
+                return
+            self.taken[after.step.action] += 1
+            self._check(after)
+            passed.add(after.state)
+            visit = after
+
+    def _turn(self, action: ir.Action) -> float:
+        return self.dice.expovariate(1) * (1 + self.taken[action.name])
+
+    def _successors(
+        self,
+        visit: _Visit,
+        actions: Sequence[ir.Action],
+        shuffled: bool = False,
+    ) -> Iterator[_Visit]:
+        if visit.depth == self.claim.max_depth or not self.checks.expands(visit.state):
+            return
+        for action in actions:
+            with guarded(self.protocol, f"a parameter of `{action.name}`", visit.state):
+                steps = self._choices(action, visit.state)
+            if shuffled:
+                self.dice.shuffle(steps)
+            self.spent += len(steps)
+            for step in steps:
+                after = outcome(self.protocol, visit.state, step)
+                if isinstance(after, State):
+                    self.has_steps = True
+                    after = within_scope(after) if self.claim.history_fits else after
+                    yield _Visit(after, visit.depth + 1, visit, step)
+
+    def _choices(self, action: ir.Action, state: State) -> list[Step]:
+        """The steps of an action, enabled or not. A sample, if a large scope has too many."""
+        values = dict(self.values[action.name])
+        while math.prod(map(len, values.values())) > _WIDEST:
+            widest = max(values, key=lambda name: len(values[name]))
+            values[widest] = self.dice.sample(values[widest], len(values[widest]) // 2)
+            self.sampled = True
+        return self.protocol.choices(action, state, values)
+
+    def _check(self, visit: _Visit) -> bool:
+        """Check a state and the step to it. Returns whether the state is new."""
+        check_deadline()
+        is_new, violated = visit.state not in self.seen, ""
+        self.spent += 1
+        if visit.before is not None:
+            self.spent += self.for_step
+            violated = self.checks.step(visit.before.state, visit.state)
+        if is_new:
+            self.seen.add(visit.state)
+            self.depth = max(self.depth, visit.depth)
+            self.spent += self.for_state
+            violated = violated or self.checks.state(visit.state)
+        if violated:
+            self.refutation = Refutation(*confirm(self.protocol, violated, self._trace(visit)))
+        for mapping in self.mappings:
+            self.refutation = self.refutation or self._unmatched(mapping, visit)
+        return is_new
+
+    def _unmatched(self, mapping: RefinementMapping, visit: _Visit) -> Refutation | None:
+        self.spent += _MAPPING
+        if self._allows(mapping, visit):
+            return None
+        verdict_is_known("violated", mapping.refinement.name)
+        trace = replace(self._trace(visit), violates=mapping.refinement.name)
+        return Refutation(trace, images=tuple(map(mapping.image, trace.states[-2:])))
+
+    def _allows(self, mapping: RefinementMapping, visit: _Visit) -> bool:
+        if visit.before is None:
+            return mapping.allows_initially(visit.state)
+        state, after = visit.before.state, visit.state
+        image, abstract = mapping.image(state), mapping.abstract
+        if image == mapping.image(after):
+            return True
+        if image not in self.images:
+            self.images.add(image)
+            tried = sum(len(abstract.choices(action, image)) for action in abstract.ir.actions)
+            self.spent += _ABSTRACT_STEP * tried
+        return mapping.allows(state, after)
+
+    def _trace(self, visit: _Visit) -> Trace:
+        steps = []
+        while visit.before is not None and visit.step is not None:
+            steps.append((visit.step, visit.state))
+            visit = visit.before
+        origin = Origin.of(self.protocol)
+        start = self.claim.start or Trace(origin, visit.state)
+        return Trace(origin, start.initial, (*start.steps, *reversed(steps)))
+
+
+def _work(protocol: Protocol, properties: Sequence[ir.Property]) -> int:
+    """The work of evaluating some properties once."""
+    costs = map(Costs(protocol).of_property, properties)
+    return sum(cost // _NODES_PER_STEP if cost > 10 * COSTLY else _PROPERTY for cost in costs)
+
+
+def _fixed_domains(protocol: Protocol, action: ir.Action) -> dict[str, list[object]]:
+    """The values of each parameter whose domain is the same in every state."""
+    found = {}
+    for parameter in action.parameters:
+        if not isinstance(parameter.domain, ir.SetDomain):
+            steps = protocol.choices(replace(action, parameters=(parameter,)), State((), ()))
+            found[parameter.name] = [value for step in steps for _, value in step.arguments]
+    return found

@@ -1,0 +1,1 @@
+"""The first stage: rewrites the spec, and decides which reductions apply."""

@@ -1,0 +1,520 @@
+"""Abstract interpretation of actions.
+
+It finds what an action may do to a few cells of the state, if everything else is unknown.
+`abstract_values.py` defines cells and their values.
+
+If a condition is unknown, both branches are run. Quantifiers, sequences and quorums are always
+unknown. So the result includes whatever a real step does to the cells. Elements of unordered sorts
+are only compared for equality, so a result for some of them holds for all.
+"""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from typing import Any, TypeAlias
+
+from ionian.model_check.explore.prepare.reduction.abstract_values import (
+    UNKNOWN,
+    Cell,
+    Free,
+    Message,
+    World,
+    elements,
+    values,
+)
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.edge.flow import given, kept
+from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.types import (
+    RecordType,
+    number_of_elements,
+)
+
+
+class _Beyond(int):
+    """An element that the scope does not have. No cell and no message ever holds it."""
+
+
+Outcomes: TypeAlias = list[tuple[Any, World]]
+
+
+class Possibilities:
+    """Runs the actions of a protocol and follows some `cells`.
+
+    `watched` is for receipts of messages. A course then ends at the first change outside the cells;
+    only known messages may be added to the sets in `messages`. Without `watched`, changes outside
+    the cells are ignored. If `cells` is None, `reads` collects the cells whose keys are parameters
+    of the action or fields of its message, for any set of removed rules.
+    """
+
+    def __init__(
+        self,
+        protocol: Protocol,
+        messages: frozenset[str],
+        cells: Iterable[Cell] | None = None,
+        watched: bool = False,
+    ) -> None:
+        self.protocol, self.messages, self.watched = protocol, messages, watched
+        self.reading = cells is None
+        self.cells = frozenset(cells or ())
+        self.variables = {v.name: v for v in protocol.ir.variables}
+        self.followed = {variable for variable, _ in self.cells}
+        self.reads: dict[tuple[str, tuple[Free, ...]], None] = {}
+        self.names: dict[str, Any] = {}
+        self.leaving: set[int] = set()
+        """The `id` of each sum that the present statement stores for good."""
+        self.lasting: set[str] = set()
+        """The variables with which the action leaves the scope if they do not fit."""
+        self.transient: set[str] = set()
+        """The variables that may hold more within the action than a cell can."""
+        self.mattering: dict[int, bool] = {}
+
+    def run(self, action: ir.Action, chosen: Mapping[tuple[Any, ...], Any]) -> list[World]:
+        """All courses of an action that may be enabled.
+
+        `chosen` fixes some of its parameters and cells.
+        """
+        self.names = {b.name: self._parameter(b) for b in action.parameters}
+        flow = explicit(self.protocol.ir, action).flow
+        self.transient = set(flow.transient)
+        self.lasting = flow.stored.keys() - flow.transient.keys() - flow.history
+        return self._all(action.body, [World(chosen)])
+
+    def _parameter(self, binder: ir.Binder) -> Any:
+        if isinstance(binder.type, RecordType):
+            return Message(binder.name, binder.type)
+        return (
+            Free((binder.name,), binder.type)
+            if isinstance(binder.domain, ir.SortDomain)
+            else UNKNOWN
+        )
+
+    # --- choosing
+
+    def _force(self, value: Any, world: World) -> Outcomes:
+        """Choose all free values within a value."""
+        if isinstance(value, Free):
+            if value.key in world.chosen:
+                return [(world.chosen[value.key], world)]
+            options = values(self.protocol, value.type)
+            return (
+                [
+                    (v, World({**world.chosen, value.key: v}, world.now, world.sent, world.more))
+                    for v in options
+                ]
+                if options
+                else [(UNKNOWN, world)]
+            )
+        if isinstance(value, tuple):
+            return self._each(value, world, self._force)
+        return [(UNKNOWN if isinstance(value, Message) else value, world)]
+
+    @staticmethod
+    def _each(items: Iterable[Any], world: World, step: Any) -> Outcomes:
+        """All tuples of the possible values of several items, evaluated in order."""
+        found: Outcomes = [((), world)]
+        for item in items:
+            found = [
+                ((*done, value), after)
+                for done, before in found
+                for value, after in step(item, before)
+            ]
+        return found
+
+    def _forced(self, parts: Iterable[ir.Expr], world: World) -> Outcomes:
+        return self._known(self._each(parts, world, self.value))
+
+    def _known(self, outcomes: Outcomes) -> Outcomes:
+        """Choose the free values. A value with an unknown part is unknown as a whole."""
+        found: Outcomes = []
+        for value, before in outcomes:
+            found += (
+                [(UNKNOWN, before)]
+                if _unknown(value)
+                else [
+                    (UNKNOWN if _unknown(v) else v, after)
+                    for v, after in self._force(value, before)
+                ]
+            )
+        return found
+
+    def _one(self, e: ir.Expr, world: World) -> Outcomes:
+        """The possible values of one expression, with all free values chosen."""
+        return self._known(self.value(e, world))
+
+    # --- expressions
+
+    def value(self, e: ir.Expr, world: World) -> Outcomes:
+        """All possible values of an expression."""
+        handler = getattr(self, f"_{type(e).__name__}", None)
+        return [(UNKNOWN, world)] if handler is None else handler(e, world)
+
+    def _Const(self, e: ir.Const, world: World) -> Outcomes:
+        return [(e.value, world)]
+
+    def _Name(self, e: ir.Name, world: World) -> Outcomes:
+        return [(self.names[e.name], world)]
+
+    def _InForce(self, e: ir.InForce, world: World) -> Outcomes:
+        return [(e.rule not in self.protocol.without if not self.reading else UNKNOWN, world)]
+
+    def _Read(self, e: ir.Read, world: World) -> Outcomes:
+        if ir.is_variable(e):
+            return [(UNKNOWN, world)]
+        type_ = self.variables[e.variable].value_type
+        if self.reading:
+            self._note(e.variable, e.keys, world)
+        if e.variable not in self.followed or e.variable in self.transient:
+            return [(UNKNOWN, world)]
+        found: Outcomes = []
+        for keys, after in self._forced(e.keys, world):
+            cell = (e.variable, keys)
+            held = UNKNOWN if cell not in self.cells else after.now.get(cell, Free(cell, type_))
+            found.append((held, after))
+        return found
+
+    def _note(self, variable: str, keys: tuple[ir.Expr, ...], world: World) -> None:
+        """Note that a cell is read, if its keys are parameters or fields."""
+        for found, _ in self._each(keys, world, self.value):
+            if all(isinstance(k, Free) for k in found) and values(
+                self.protocol, self.variables[variable].value_type
+            ):
+                self.reads[variable, found] = None
+
+    def _Field(self, e: ir.Field, world: World) -> Outcomes:
+        assert isinstance(e.record.type, RecordType)
+        found: Outcomes = []
+        for record, after in self.value(e.record, world):
+            if isinstance(record, Message):
+                found.append(
+                    (
+                        Free((record.name, e.name), e.type)
+                        if values(self.protocol, e.type)
+                        else UNKNOWN,
+                        after,
+                    )
+                )
+            else:
+                found.append(
+                    (
+                        UNKNOWN
+                        if record is UNKNOWN
+                        else record[[n for n, _ in e.record.type.fields].index(e.name)],
+                        after,
+                    )
+                )
+        return found
+
+    def _RecordExpr(self, e: ir.RecordExpr, world: World) -> Outcomes:
+        return self._each(e.fields, world, self.value)
+
+    def _Some(self, e: ir.Some, world: World) -> Outcomes:
+        return self.value(e.value, world)
+
+    def _Unwrap(self, e: ir.Unwrap, world: World) -> Outcomes:
+        return [
+            (UNKNOWN, replace(after, more=True)) if v is None else (v, after)
+            for v, after in self._one(e.option, world)
+        ]
+
+    def _IsNone(self, e: ir.IsNone, world: World) -> Outcomes:
+        return [
+            (v if v is UNKNOWN else v is None, after) for v, after in self._one(e.option, world)
+        ]
+
+    def _Compare(self, e: ir.Compare, world: World) -> Outcomes:
+        compare = {
+            "==": operator.eq,
+            "!=": operator.ne,
+            "<": operator.lt,
+            "<=": operator.le,
+            ">": operator.gt,
+            ">=": operator.ge,
+        }[e.operator]
+        return [
+            (UNKNOWN if v is UNKNOWN else compare(*v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
+
+    def _Extremum(self, e: ir.Extremum, world: World) -> Outcomes:
+        choose = min if e.operator == "min" else max
+        return [
+            (v if v is UNKNOWN else choose(v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
+
+    def _Ordinal(self, e: ir.Ordinal, world: World) -> Outcomes:
+        return self.value(e.of, world)
+
+    def _Member(self, e: ir.Member, world: World) -> Outcomes:
+        return [
+            (v if v is UNKNOWN else v[0] in v[1], after)
+            for v, after in self._forced((e.element, e.set), world)
+        ]
+
+    def _SetExpr(self, e: ir.SetExpr, world: World) -> Outcomes:
+        return [
+            (v if v is UNKNOWN else frozenset(v), after)
+            for v, after in self._forced(e.elements, world)
+        ]
+
+    def _SetOperation(self, e: ir.SetOperation, world: World) -> Outcomes:
+        combine = {"|": frozenset.union, "&": frozenset.intersection, "-": frozenset.difference}[
+            e.operator
+        ]
+        return [
+            (v if v is UNKNOWN else combine(*v), after)
+            for v, after in self._forced((e.left, e.right), world)
+        ]
+
+    def _Neighbour(self, e: ir.Neighbour, world: World) -> Outcomes:
+        found: Outcomes = []
+        for v, after in self._one(e.of, world):
+            if v is UNKNOWN:
+                found.append((v, after))
+            elif 0 <= v + e.by < number_of_elements(e.type, self.protocol.context.sizes):
+                found.append((v + e.by, after))
+            elif v + e.by < 0:
+                # There is no element before the first. The step is an error, which must stay among
+                # the results.
+                found.append((UNKNOWN, replace(after, more=True)))
+            elif id(e) not in self.leaving:
+                found.append((_Beyond(v + e.by), after))
+        return found
+
+    def _Shift(self, e: ir.Shift | ir.ExtremumOver | ir.Part, world: World) -> Outcomes:
+        # Perhaps there is no value. The step is then an error, which must stay among the results.
+        return [(UNKNOWN, replace(world, more=True))]
+
+    _ExtremumOver = _Part = _Shift
+
+    def _Not(self, e: ir.Not, world: World) -> Outcomes:
+        return [(v if v is UNKNOWN else not v, after) for v, after in self._one(e.operand, world)]
+
+    def _Junction(self, e: ir.Junction, world: World) -> Outcomes:
+        decides = e.operator == "or"
+        found: Outcomes = []
+        courses: Outcomes = [(not decides, world)]
+        for operand in e.operands:
+            following: Outcomes = []
+            for so_far, before in courses:
+                for v, after in self._one(operand, before):
+                    if v is decides:
+                        found.append((v, after))
+                    else:
+                        following.append((UNKNOWN if UNKNOWN in (v, so_far) else v, after))
+            courses = following
+        return found + courses
+
+    def _Conditional(self, e: ir.Conditional, world: World) -> Outcomes:
+        found: Outcomes = []
+        for v, after in self._one(e.condition, world):
+            found += self.value(e.then, after) if v is not False else []
+            found += self.value(e.otherwise, after) if v is not True else []
+        return found
+
+    def _Call(self, e: ir.Call, world: World) -> Outcomes:
+        found: Outcomes = []
+        for arguments, after in self._each(e.arguments, world, self.value):
+            saved, self.names = (
+                self.names,
+                {p: a for (p, _), a in zip(e.helper.parameters, arguments, strict=True)},
+            )
+            found += self.value(e.helper.body, after)
+            self.names = saved
+        return found
+
+    def _LetIn(self, e: ir.LetIn, world: World) -> Outcomes:
+        found: Outcomes = []
+        for v, after in self.value(e.value, world):
+            self.names[e.name] = v
+            found += self.value(e.body, after)
+        return found
+
+    # --- statements
+
+    def _all(self, statements: tuple[ir.Statement, ...], worlds: list[World]) -> list[World]:
+        for number, statement in enumerate(statements):
+            # A let may have another value in each course, so the remaining statements are run for
+            # each.
+            if isinstance(statement, ir.Let):
+                return [
+                    after
+                    for world in worlds
+                    for after in self._let(statement, statements[number + 1 :], world)
+                ]
+            if self._matters(statement):
+                worlds = _distinct(
+                    [
+                        after
+                        for world in worlds
+                        for after in (
+                            [world] if self._over(world) else self._statement(statement, world)
+                        )
+                    ]
+                )
+        return worlds
+
+    def _matters(self, s: ir.Statement) -> bool:
+        """Whether a statement has a guard, or a change that counts.
+
+        Any other would only split the courses.
+        """
+        if self.watched or self.reading:
+            return True
+        if id(s) not in self.mattering:
+            inner = (item for item in ir.walk(s) if isinstance(item, ir.Statement))
+            self.mattering[id(s)] = any(
+                isinstance(item, ir.Require) or getattr(item, "variable", "") in self.followed
+                for item in inner
+            )
+        return self.mattering[id(s)]
+
+    def _over(self, world: World) -> bool:
+        return self.watched and world.more
+
+    def _let(self, s: ir.Let, rest: tuple[ir.Statement, ...], world: World) -> list[World]:
+        if self._over(world):
+            return [world]  # it has skipped stores, so its cells are out of date
+        found: list[World] = []
+        for value, after in self.value(s.value, world):
+            self.names[s.name] = value
+            found += self._all(rest, [after])
+        return found
+
+    def _statement(self, s: ir.Statement, world: World) -> list[World]:
+        match s:
+            case ir.Require():
+                return self._require(s, world)
+            case ir.If():
+                return self._if(s, world)
+            case ir.ForEach():
+                return self._for(s, world)
+            case ir.Perform():
+                return self._perform(s, world)
+            case ir.Store() | ir.Insert() | ir.Remove():
+                if s.variable in self.lasting and not isinstance(s, ir.Remove):
+                    self.leaving = set(map(id, kept(given(s))))
+                found, self.leaving = self._change(s, world), set()
+                return found
+            case _:
+                raise AssertionError(s)
+
+    def _require(self, s: ir.Require, world: World) -> list[World]:
+        removed = bool(s.rule) and (s.rule in self.protocol.without or self.reading)
+        return [after for v, after in self._one(s.condition, world) if removed or v is not False]
+
+    def _if(self, s: ir.If, world: World) -> list[World]:
+        found: list[World] = []
+        for v, after in self._one(s.condition, world):
+            found += self._all(s.then, [after]) if v is not False else []
+            found += self._all(s.otherwise, [after]) if v is not True else []
+        return found
+
+    def _for(self, s: ir.ForEach, world: World) -> list[World]:
+        worlds = [world]
+        for element in elements(self.protocol, s.binder.type):
+            self.names[s.binder.name] = element
+            worlds = self._all(s.body, worlds)
+        return worlds
+
+    def _perform(self, s: ir.Perform, world: World) -> list[World]:
+        found: list[World] = []
+        for arguments, after in self._each(s.arguments, world, self.value):
+            saved, self.names = (
+                self.names,
+                {p: a for (p, _), a in zip(s.procedure.parameters, arguments, strict=True)},
+            )
+            found += self._all(s.procedure.body, [after])
+            self.names = saved
+        return found
+
+    def _change(self, s: ir.Store | ir.Insert | ir.Remove, world: World) -> list[World]:
+        if self.reading:
+            # Whether adding or removing a member changes a set depends on its contents.
+            if not isinstance(s, ir.Store):
+                self._note(s.variable, s.keys, world)
+            return [
+                after
+                for _, after in self.value(s.value if isinstance(s, ir.Store) else s.element, world)
+            ]
+        if s.variable not in self.followed:
+            return (
+                self._send(s, world)
+                if isinstance(s, ir.Insert) and s.variable in self.messages
+                else [replace(world, more=True)]
+            )
+        found: list[World] = []
+        for keys, before in self._forced(s.keys, world):
+            touched = [
+                c
+                for c in self.cells
+                if c[0] == s.variable and (keys is UNKNOWN or len(keys) < len(c[1]) or c[1] == keys)
+            ]
+            worlds = [before] if touched else [replace(before, more=True)]
+            for cell in touched:
+                certain = len(touched) == 1 and keys is not UNKNOWN and len(keys) == len(cell[1])
+                worlds = [after for w in worlds for after in self._put(s, cell, w, certain)]
+            found += worlds
+        return found
+
+    def _put(
+        self, s: ir.Store | ir.Insert | ir.Remove, cell: Cell, world: World, certain: bool
+    ) -> list[World]:
+        """Assign the new value to a cell; any value if the statement does not determine it."""
+        type_ = self.variables[s.variable].value_type
+        courses: Outcomes = [(UNKNOWN, world)]
+        if certain and isinstance(s, ir.Store):
+            courses = self._one(s.value, world)
+        elif certain and isinstance(s, (ir.Insert, ir.Remove)):
+            old = world.now.get(cell, Free(cell, type_))
+            courses = [
+                (
+                    UNKNOWN
+                    if _unknown((v, held))
+                    else (held | set(v) if isinstance(s, ir.Insert) else held - set(v)),
+                    after,
+                )
+                for v, before in self._forced((s.element,), world)
+                for held, after in self._force(old, before)
+            ]
+        return [
+            replace(
+                after,
+                now={**after.now, cell: new},
+                more=after.more or (v is UNKNOWN and self.watched),
+            )
+            for v, after in self._stored(s, courses)
+            for new in (values(self.protocol, type_) if v is UNKNOWN and not self.watched else [v])
+        ]
+
+    def _send(self, s: ir.Insert, world: World) -> list[World]:
+        return [
+            replace(after, more=True)
+            if v is UNKNOWN or _unknown(v)
+            else replace(after, sent=after.sent | {(s.variable, v[0])})
+            for v, after in self._stored(s, self._forced((s.element,), world))
+        ]
+
+    def _stored(self, s: ir.Store | ir.Insert | ir.Remove, courses: Outcomes) -> Outcomes:
+        """The courses that may stay within the scope."""
+        if s.variable in self.lasting:
+            return [(v, after) for v, after in courses if not _exceeds(v)]
+        return [(UNKNOWN if _exceeds(v) else v, after) for v, after in courses]
+
+
+def _unknown(value: Any) -> bool:
+    """Whether a value has an unknown part."""
+    return any(map(_unknown, value)) if isinstance(value, tuple) else value is UNKNOWN
+
+
+def _exceeds(value: Any) -> bool:
+    """Whether a value has a part beyond the scope."""
+    is_composed = isinstance(value, tuple | frozenset)
+    return any(map(_exceeds, value)) if is_composed else isinstance(value, _Beyond)
+
+
+def _distinct(worlds: list[World]) -> list[World]:
+    return worlds if len(worlds) < 2 else list({world.identity: world for world in worlds}.values())

@@ -1,0 +1,293 @@
+"""Finds which messages can make an invariant false, or a witness true. Either is a *finding*.
+
+A set of messages keeps its reductions if more messages can never undo a finding. A state then has
+the findings of all states that it covers. Such a set is *watched*.
+
+A finding rests on some messages. Its `Case`s say what is true of any two of them, and so tell
+`watching.py` which messages must not be dropped yet. A case may say too little, but never too much.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ionian.model_check.explore.common.ir_copies import Copier, is_total
+from ionian.model_check.explore.prepare.normal_form.sets import TRUE
+from ionian.spec.language import ir
+from ionian.spec.language.edge.conditions import negated
+from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.types import BOOL, RecordType, SetType
+
+_MOST_CASES = 64
+_Loop = ir.Quantifier | ir.SetComprehension | ir.Total
+
+
+def finding_of(claim: ir.Property) -> ir.Expr:
+    """The condition that a search looks for, without helpers and local names."""
+    copier = Copier("f")
+
+    def opened(node: Any) -> Any:
+        match node:
+            case ir.Call():
+                return opened(copier.opened(node))
+            case ir.LetIn(name=name, value=value, body=body):
+                body = opened(copier.substituted(body, {name: value}))
+                return body if is_total(value) else replace(node, body=body)
+        return with_parts(node, opened)
+
+    body: ir.Expr = opened(claim.body)
+    return body if claim.kind == "witness" else negated(body)
+
+
+def against(e: ir.Expr, rises: bool = True) -> Iterator[ir.Read]:
+    """The reads by which a larger set may make a condition false, or a set or a number smaller.
+
+    Without `rises`: those by which it may do the opposite.
+    """
+    parts = _directions(e)
+    if parts is None:
+        if not (rises and isinstance(e, ir.Read) and not e.keys):
+            yield from (x for x in ir.walk(e) if isinstance(x, ir.Read))
+        return
+    yield from (read for part in parts.along for read in against(part, rises))
+    yield from (read for part in parts.opposed for read in against(part, not rises))
+    yield from (x for x in ir.walk_all(parts.other) if isinstance(x, ir.Read))
+
+
+@dataclass(frozen=True)
+class _Parts:
+    """The parts with which a value rises, those with which it falls, and all others."""
+
+    along: tuple[ir.Expr, ...] = ()
+    opposed: tuple[ir.Expr, ...] = ()
+    other: tuple[object, ...] = ()
+
+
+def _directions(e: ir.Expr) -> _Parts | None:
+    if (test := _emptiness(e)) is not None:
+        return test
+    match e:
+        case ir.Not(operand=operand):
+            return _Parts(opposed=(operand,))
+        case ir.Junction(operands=operands):
+            return _Parts(operands)
+        case ir.Conditional(condition=condition, then=then, otherwise=otherwise):
+            return _Parts((then, otherwise), other=(condition,))
+        case (
+            ir.LetIn(value=other, body=part)
+            | ir.Member(element=other, set=part)
+            | ir.IsMajority(of=other, members=part)
+        ):
+            return _Parts((part,), other=(other,))
+        case ir.IsQuorum(members=part) | ir.Size(of=ir.Expr(type=SetType()) as part):
+            return _Parts((part,))
+        case ir.Compare(operator="<" | "<=" | ">" | ">="):
+            return _Parts((e.ascending.right,), (e.ascending.left,))
+        case ir.SetOperation(operator="-") | ir.Arithmetic(operator="-"):
+            return _Parts((e.left,), (e.right,))
+        case ir.SetOperation() | ir.Arithmetic(operator="+"):
+            return _Parts((e.left, e.right))
+        case ir.Arithmetic(operator="*") if ir.never_negative(e):
+            return _Parts((e.left, e.right))
+        case ir.Quantifier() | ir.SetComprehension() | ir.Total():
+            return _of_loop(e)
+    return None
+
+
+def _emptiness(e: ir.Expr) -> _Parts | None:
+    """The parts of `s == Set()`, `len(s) == 0` and their negations."""
+    if not isinstance(e, ir.Compare) or e.operator not in ("==", "!="):
+        return None
+    for part, other in ((e.left, e.right), (e.right, e.left)):
+        is_zero = other == ir.Const(type=other.type, value=0) and ir.never_negative(part)
+        if is_zero or (isinstance(other, ir.SetExpr) and not other.elements):
+            return _Parts((part,)) if e.operator == "!=" else _Parts(opposed=(part,))
+    return None
+
+
+def _of_loop(e: _Loop) -> _Parts | None:
+    domains = [binder.domain for binder in e.binders]
+    sets = [domain.set for domain in domains if isinstance(domain, ir.SetDomain)]
+    choices = (*sets, *(test for binder in e.binders for test in binder.filters))
+    other = tuple(domain for domain in domains if not isinstance(domain, ir.SetDomain))
+    if isinstance(e, ir.SetComprehension):
+        return _Parts(choices, other=(*other, e.element))
+    if isinstance(e, ir.Quantifier) and e.operator == "all":
+        return _Parts((e.body,), choices, other)
+    if isinstance(e, ir.Total) and not ir.never_negative(e.body):
+        return None
+    return _Parts((*choices, e.body), other=other)
+
+
+@dataclass(frozen=True)
+class Case:
+    """One way to a finding: values of the binders, some of them messages, pass all the tests."""
+
+    binders: tuple[ir.Binder, ...] = ()
+    tests: tuple[ir.Expr, ...] = ()
+    needs_send: bool = True
+    """Whether only the sending of one of its messages can bring it about."""
+    is_error: bool = False
+    """Whether it ends at an expression that may be undefined. That must be found, too."""
+
+    def then(self, other: Case) -> Case:
+        """This case, and another one that is evaluated after it."""
+        needs_send = self.needs_send and other.needs_send
+        return Case(
+            self.binders + other.binders, self.tests + other.tests, needs_send, other.is_error
+        )
+
+
+class _TooMany(Exception):
+    """A finding has more cases than are worth analysing."""
+
+
+class Cases:
+    """Splits findings into cases. No step removes a member from the sets in `growing`."""
+
+    def __init__(self, watched: frozenset[str], growing: frozenset[str]) -> None:
+        self.watched, self.growing, self.copier = watched, growing, Copier("c")
+
+    def of(self, finding: ir.Expr) -> list[Case]:
+        """The cases of a finding."""
+        try:
+            return self._cases(finding, True)
+        except _TooMany:
+            return self._any_message(finding)
+
+    def _cases(self, e: ir.Expr, value: bool) -> list[Case]:
+        """The ways in which a condition gets a value."""
+        match e:
+            case ir.Not(operand=operand):
+                return self._cases(operand, not value)
+            case ir.Junction(operator=operator, operands=operands):
+                if (operator == "and") == value:
+                    return _in_turn(self._cases(operand, value) for operand in operands)
+                if is_total(e) or not ir.reads(e) - self.watched:
+                    return [case for operand in operands for case in self._cases(operand, value)]
+                # A change of the state may let an earlier operand give way to an undefined one.
+                cases = (case for operand in operands for case in self._cases(operand, value))
+                return [replace(c, needs_send=c.needs_send and not c.is_error) for c in cases]
+            case ir.Quantifier(operator=operator, binders=binders) if (operator == "any") == value:
+                return _in_turn([*map(self._choice, binders), self._cases(e.body, value)])
+            case ir.LetIn(value=unused, body=body):
+                return [*self._error(unused), *self._cases(body, value)]
+            case ir.Member(set=ir.Read(variable=name)) if name in self.watched:
+                return self._cases(self._as_any(e), value)
+        condition = e if value else negated(e)
+        if ir.reads(e) & self.watched:
+            return self._together(condition)
+        return [*self._error(e), Case((), (condition,), self._needs_send(condition))]
+
+    def _needs_send(self, condition: ir.Expr) -> bool:
+        """Whether no change of the other variables can make a condition true."""
+        others = ir.reads(condition) - self.watched
+        helping = {read.variable for read in against(condition, rises=False)}
+        return others <= self.growing - helping
+
+    def _error(self, part: object) -> list[Case]:
+        return [] if is_total(part) else [Case(needs_send=not ir.reads(part), is_error=True)]
+
+    def _choice(self, binder: ir.Binder) -> list[Case]:
+        domain, plain = binder.domain, replace(binder, filters=())
+        if set_of(binder) in self.watched:
+            chosen = [Case((plain,))]
+        else:
+            chosen = [*self._error(domain), Case((plain,), needs_send=not ir.reads(domain))]
+            chosen += self._any_message(domain)
+        return _in_turn([chosen, *(self._cases(test, True) for test in binder.filters)])
+
+    def _together(self, condition: ir.Expr) -> list[Case]:
+        """The cases of a condition that may rest on many messages, such as a count: any two."""
+        if not is_total(condition):
+            return [*self._error(condition), *self._any_message(condition)]
+        one, other = (list(self._counted(self.copier.copy(condition), True)) for _ in range(2))
+        whole = Case(needs_send=self._needs_send(condition))
+        return [whole, *_in_turn([[whole], one, other])]
+
+    def _counted(self, e: ir.Expr, value: bool) -> Iterator[Case]:
+        """The cases in which a message counts towards a value."""
+        parts = _directions(e)
+        if not ir.reads(e) & self.watched:
+            return
+        if isinstance(e, _Loop) and _needs_fewer_choices(e, value):
+            yield from self._excluding(e.binders)
+            e = replace(e, binders=tuple(map(self._without_message_filters, e.binders)))
+        if isinstance(e, ir.Quantifier):
+            yield from self._cases(replace(e, operator="any" if value else "all"), value)
+        elif isinstance(e, ir.SetComprehension | ir.Total):
+            yield from _in_turn(map(self._choice, e.binders))
+            yield from self._any_message(e.body if isinstance(e, ir.Total) else e.element)
+        elif parts is None:
+            yield from self._any_message(e)
+        else:
+            yield from (case for part in parts.along for case in self._counted(part, value))
+            yield from (case for part in parts.opposed for case in self._counted(part, not value))
+
+    def _excluding(self, binders: tuple[ir.Binder, ...]) -> Iterator[Case]:
+        """The cases in which a message takes a choice from a loop, as in `if m not in self.sent`.
+
+        The finding then rests on the messages that make a filter false, not true.
+        """
+        choices = []
+        for binder in binders:
+            yield from self._any_message(binder.domain)
+            choices.append(self._choice(self._without_message_filters(binder)))
+            for test in binder.filters:
+                if ir.reads(test) & self.watched:
+                    yield from _in_turn([*choices, self._cases(test, False)])
+
+    def _without_message_filters(self, binder: ir.Binder) -> ir.Binder:
+        kept = tuple(test for test in binder.filters if not ir.reads(test) & self.watched)
+        return replace(binder, filters=kept)
+
+    def _any_message(self, part: object) -> list[Case]:
+        """Cases that keep all messages of the sets that a part reads."""
+        sets = {x.variable: x for x in ir.walk(part) if isinstance(x, ir.Read)}
+        members = (self._member_of(sets[name]) for name in sorted(self.watched & sets.keys()))
+        cases = [Case((member,), needs_send=False) for member in members]
+        return [*cases, *(replace(case, is_error=True) for case in cases)]
+
+    def _member_of(self, members: ir.Expr) -> ir.Binder:
+        assert isinstance(members.type, SetType)
+        return ir.Binder(self.copier.fresh("m"), members.type.of, ir.SetDomain(members))
+
+    def _as_any(self, e: ir.Member) -> ir.Expr:
+        """`Vote(n) in self.votes` as `any(m.voter == n for m in self.votes)`."""
+        binder, type_ = self._member_of(e.set), e.element.type
+        message = ir.Name(type=type_, name=binder.name)
+        tests = [ir.Compare(type=BOOL, operator="==", left=message, right=e.element)]
+        if isinstance(type_, RecordType) and isinstance(e.element, ir.RecordExpr):
+            fields = (ir.Field(type=t, record=message, name=name) for name, t in type_.fields)
+            pairs = zip(fields, e.element.fields, strict=True)
+            tests = [replace(tests[0], left=field, right=given) for field, given in pairs]
+        binders = (replace(binder, filters=tuple(tests)),)
+        some = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=TRUE)
+        return ir.LetIn(type=BOOL, name=self.copier.fresh("unused"), value=e.element, body=some)
+
+
+def _needs_fewer_choices(loop: _Loop, value: bool) -> bool:
+    """Whether fewer choices move a loop towards a value. For a count, True means larger."""
+    is_all = isinstance(loop, ir.Quantifier) and loop.operator == "all"
+    return is_all == value
+
+
+def set_of(binder: ir.Binder) -> str:
+    """The variable from whose members a binder chooses; empty if there is none."""
+    match binder.domain:
+        case ir.SetDomain(set=ir.Read(variable=name, keys=())):
+            return name
+    return ""
+
+
+def _in_turn(parts: Iterable[list[Case]]) -> list[Case]:
+    """The cases in which all of some conditions are met. Nothing is evaluated after an error."""
+    found = [Case()]
+    for cases in parts:
+        ended = [case for case in found if case.is_error]
+        found = ended + [one.then(other) for one in found if not one.is_error for other in cases]
+        if len(found) > _MOST_CASES:
+            raise _TooMany
+    return found

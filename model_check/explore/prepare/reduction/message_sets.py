@@ -1,0 +1,100 @@
+"""Finds the sets of messages of a search, and says why another set is none (`messages.py`)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.prepare.reduction.findings import against, finding_of
+from ionian.model_check.explore.prepare.reduction.monotone import other_reads
+from ionian.spec.language import ir
+from ionian.spec.language.types import RecordType, SetType
+
+_PROVABLE = "add the invariants from which Z3 can show that each step keeps it"
+_APART = "check it alone in a small scope, and name the other properties with --property"
+
+
+@dataclass(frozen=True)
+class Hindrance:
+    """A use of a set that keeps it from being a set of messages, and what to write instead."""
+
+    variable: str
+    place: ir.Place
+    found: str
+    instead: str
+
+
+def received_sets(spec: ir.ProtocolIR) -> frozenset[str]:
+    """The sets of records that guards or parameters read."""
+    guards = (x for x in ir.walk_all(spec.actions) if isinstance(x, ir.Require))
+    read = ir.reads(*guards, *(p for action in spec.actions for p in action.parameters))
+    types = {v.name: v.type.of for v in spec.variables if isinstance(v.type, SetType)}
+    return frozenset(name for name in read if isinstance(types.get(name), RecordType))
+
+
+def evaluated(spec: ir.ProtocolIR, options: Options) -> list[ir.Property]:
+    """The properties that a search with `eager` evaluates."""
+    chosen = options.properties
+    claims = (p for p in spec.safety_properties if chosen is None or p.name in chosen)
+    bounds = (p for p in spec.of_kind("constraint") if p.name in options.constraints)
+    return [*claims, *spec.of_kind("witness"), *bounds]
+
+
+def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
+    """All that keeps a variable from being a set of messages."""
+    for action in spec.actions:
+        yield from _in_action(action, options.cover)
+    # A set that no step receives is a record of the past. It stays a part of the state.
+    watchable = frozenset[str]() if options.as_written else received_sets(spec)
+    claims = evaluated(spec, options)
+    for claim in (*claims, *spec.safety_properties):
+        for name in ir.reads(claim.body) - watchable:
+            yield Hindrance(name, claim.place, f"`{claim.name}` reads it", _APART)
+    for claim in claims:
+        if ir.reads(claim.body) & watchable:
+            yield from _in_property(claim)
+    for mapping in (r for r in spec.refinements if r.name == options.refinement):
+        for name in ir.reads(*(value for _, value in mapping.assignments)):
+            instead = "map a `History` variable that records only what the abstract spec needs"
+            yield Hindrance(name, mapping.place, f"`{mapping.name}` reads it", instead)
+
+
+def _in_action(action: ir.Action, cover: bool) -> Iterator[Hindrance]:
+    for item in ir.walk(action):
+        if isinstance(item, ir.Store | ir.Remove):
+            found = f"`{action.name}` may take messages out of it"
+            instead = f"only add them, with `self.{item.variable} |= {{m}}`; none has to arrive"
+            yield Hindrance(item.variable, item.place, found, instead)
+    for statement in action.body:
+        names = other_reads((statement,)) if cover else ir.reads(statement)
+        for read in (x for x in _reads_in(statement) if x.variable in names):
+            found = f"`{action.name}` may depend on the absence of a message"
+            instead = (
+                f"receive one with `require(m in self.{read.variable})`, "
+                "and note in a variable what a node has sent or seen"
+            )
+            yield Hindrance(read.variable, read.place, found, instead)
+
+
+def _in_property(claim: ir.Property) -> Iterator[Hindrance]:
+    name = f"`{claim.name}`"
+    if claim.kind == "constraint":
+        found, instead = f"the constraint {name} reads it", "bound the variables of the nodes"
+    elif claim.on_step:
+        found = f"{name} reads it, and is about a step"
+        instead = "write a condition on one state, without `after`"
+        instead += "" if claim.kind == "witness" else f"; or {_PROVABLE}"
+    elif claim.kind == "witness":
+        found = f"a further message could make {name} false"
+        instead = "ask only for messages that are there, as in `any(... for m in self.sent)`"
+    else:
+        found = f"a further message could make {name} true again"
+        instead = f"{_PROVABLE}; or {_APART}"
+    is_of_states = claim.kind != "constraint" and not claim.on_step
+    for read in against(finding_of(claim)) if is_of_states else _reads_in(claim.body):
+        yield Hindrance(read.variable, claim.place, found, instead)
+
+
+def _reads_in(node: object) -> list[ir.Read]:
+    return [item for item in ir.walk(node) if isinstance(item, ir.Read)]

@@ -1,0 +1,166 @@
+"""Deals tasks to workers: threads of this process, or processes on other machines."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import Callable, Generator, Iterator, Sequence
+from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import closing, suppress
+from dataclasses import dataclass, field
+
+from ionian.model_check.explore.common.contract import Stopped, WorkerLost
+from ionian.model_check.explore.search.boxes.journal import Journal
+from ionian.model_check.explore.search.boxes.kernel.records import MOST_DIALECTS
+from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.boxes.worker import (
+    SLICE_SECONDS,
+    BoxWorker,
+    Done,
+    Page,
+    Report,
+    Task,
+)
+
+Work = Callable[[Sequence[Page], Sequence[Task]], Report]
+"""`BoxWorker.work`, wherever that worker is. It may raise WorkerLost."""
+Hire = Callable[[BoxEngine, int], Sequence[Work]]
+"""Starts workers elsewhere, with dialects from a given one on."""
+
+FEW_ROWS = 128
+"""A round with fewer rows is not worth a second thread, which must first learn the steps."""
+_MOST_STARTS = 3
+
+
+@dataclass(eq=False)
+class _Member:
+    work: Work
+    dialect: int
+    pages_seen: int = 0
+    tasks: deque[Task] = field(default_factory=deque)
+    boxes: int = 0
+    memory: int = 0
+
+
+class Crew:
+    """The workers of a search. One of them, `own`, is always in this process."""
+
+    def __init__(
+        self, engine: BoxEngine, journal: Journal | None = None, hire: Hire | None = None
+    ) -> None:
+        self.engine, self.journal, self.hire = engine, journal, hire
+        self.pages = list(journal.pages) if journal else []
+        dialect = max((page.dialect for page in self.pages), default=-1) + 1
+        self._own = BoxWorker(engine, dialect)
+        self._at_home = _Member(self._own.work, dialect)
+        self.members = [] if hire else [self._at_home]
+        self._next_dialect, self._starts = dialect + 1, 0
+        self.start_seconds = 0.0
+        self.first_rows = self._own.with_room(self._own.first_rows)
+        self._note(self._own.page(), [])
+
+    @property
+    def own(self) -> BoxWorker:
+        """The worker in this process, with all pages. Only for the time between two rounds."""
+        self._own.read(self._unseen(self._at_home))
+        return self._own
+
+    @property
+    def memory_elsewhere(self) -> int:
+        """The bytes that workers in other processes hold."""
+        return sum(member.memory for member in self.members) if self.hire else 0
+
+    def do(self, tasks: Sequence[Task], look: Callable[[int, int], None]) -> list[Done]:
+        """The results of a round's tasks, in order.
+
+        After each report, `look` gets the numbers of new boxes and of unfinished tasks.
+        """
+        saved = self.journal.take(tasks) if self.journal else []
+        results = {done.number: done for done in saved}
+        boxes = sum(len(done.kept) for done in saved)
+        # The largest first, so that the round does not end with one busy worker.
+        left = sorted((t for t in tasks if t.number not in results), key=lambda t: -len(t.rows))
+        with closing(self._reports(deque(left))) as reports:
+            for member, report in reports:
+                self._note(report.page, report.done)
+                member.boxes, member.memory = report.boxes, report.memory
+                for done in report.done:
+                    member.tasks.popleft()
+                    results[done.number], self._starts = done, 0
+                    boxes += len(done.kept)
+                look(boxes + sum(m.boxes for m in self.members), len(tasks) - len(results))
+        return [results[task.number] for task in tasks]
+
+    def _reports(self, waiting: deque[Task]) -> Generator[tuple[_Member, Report]]:
+        rows = sum(len(task.rows) for task in waiting)
+        workers = min(self.engine.options.workers, len(waiting))
+        if not self.hire and (workers <= 1 or rows < FEW_ROWS):
+            member = self._at_home
+            while waiting or member.tasks:
+                yield member, member.work(self._unseen(member), _dealt(member, waiting, rows))
+        while waiting:
+            self._enlist(workers)
+            yield from self._side_by_side(waiting)
+
+    def _side_by_side(self, waiting: deque[Task]) -> Iterator[tuple[_Member, Report]]:
+        """Keep all members busy, until no task or no member is left."""
+        running: dict[Future[Report], _Member] = {}
+        pool = ThreadPoolExecutor(len(self.members))
+        try:
+            while True:
+                for member in self.members:
+                    if (waiting or member.tasks) and member not in running.values():
+                        # Ever smaller shares: few calls, and yet all members end together.
+                        rows = sum(len(task.rows) for task in waiting) // (3 * len(self.members))
+                        given = self._unseen(member), _dealt(member, waiting, rows)
+                        running[pool.submit(member.work, *given)] = member
+                if not running:
+                    return
+                for ended in wait(running, SLICE_SECONDS, FIRST_COMPLETED).done:
+                    member = running.pop(ended)
+                    if isinstance(ended.exception(), WorkerLost):
+                        self.members.remove(member)
+                        waiting.extendleft(member.tasks)
+                    else:
+                        yield member, ended.result()
+        finally:
+            pool.shutdown(wait=not self.hire)  # a worker elsewhere may hang
+
+    def _enlist(self, threads: int) -> None:
+        while not self.hire and len(self.members) < threads:
+            self._add(BoxWorker(self.engine, self._next_dialect).work)
+        while self.hire and not self.members:
+            if self._starts == _MOST_STARTS:
+                raise Stopped(f"all workers were lost, {_MOST_STARTS} times")
+            self._starts += 1
+            began = time.perf_counter()
+            with suppress(WorkerLost):
+                for work in self.hire(self.engine, self._next_dialect):
+                    self._add(work)
+            self.start_seconds += time.perf_counter() - began
+
+    def _add(self, work: Work) -> None:
+        if self._next_dialect >= MOST_DIALECTS:
+            raise Stopped(f"a search can have {MOST_DIALECTS:,} workers in all")
+        self.members.append(_Member(work, self._next_dialect))
+        self._next_dialect += 1
+
+    def _unseen(self, member: _Member) -> list[Page]:
+        pages, member.pages_seen = self.pages[member.pages_seen :], len(self.pages)
+        return [page for page in pages if page.dialect != member.dialect]
+
+    def _note(self, page: Page, done: list[Done]) -> None:
+        if len(page.words) and (self.hire or self.engine.options.workers > 1):
+            self.pages.append(page)
+        if self.journal:
+            self.journal.add(page, done)
+
+
+def _dealt(member: _Member, waiting: deque[Task], rows: int) -> list[Task]:
+    """Give an idle member the next tasks, with about so many rows."""
+    if member.tasks:
+        return []
+    while waiting and rows >= 0:
+        member.tasks.append(waiting.popleft())
+        rows -= len(member.tasks[-1].rows)
+    return list(member.tasks)

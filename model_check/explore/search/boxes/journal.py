@@ -1,0 +1,122 @@
+"""The folder of a saved search over boxes: the results of its finished tasks.
+
+Each round's tasks follow from the earlier results. So a search goes on by beginning again, and
+taking a result from here in place of doing its task. Seals, locks and checksums are those of
+`../storing/saved.py`. A checkpoint has three files:
+
+    *.pages    for each page of a catalog: its dialect, its length and its words
+    *.tasks    for each task: eight numbers, then the counts and first boxes of the flags
+    *.boxes    for each task: the rows that it has kept, then those that it has sent
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Iterator
+from dataclasses import astuple, replace
+
+import numpy as np
+
+from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.search.boxes.kernel.records import Box
+from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.boxes.worker import Done, Looseness, Page, Task
+from ionian.model_check.explore.search.breadth_first.late import digest
+from ionian.model_check.explore.search.breadth_first.on_disk import asked_for
+from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, asked_of, opening
+from ionian.model_check.explore.search.storing.table import Words
+
+FORMAT = "boxes 1"
+"""Changes whenever these files, rows, flags, hashes or the numbers of tasks change."""
+SECONDS = 10.0
+_TASK_WORDS = 8 + 2 * 64
+
+
+def has_boxes(save: Save) -> bool:
+    """Whether a search over boxes began in a folder."""
+    return str(asked_of(save).get("format")).startswith("boxes")
+
+
+def for_states(save: Save) -> Save:
+    """Where a search over states is saved. If boxes have given up, that is within their folder."""
+    if not has_boxes(save):
+        return save
+    inner = Save(save.folder / "states")
+    return replace(inner, resume=inner.about.exists())
+
+
+class Journal:
+    """The folder of a search, locked until `close`. Raises IonianError as `Checkpoints` does."""
+
+    def __init__(self, engine: BoxEngine, save: Save) -> None:
+        program = engine.program
+        asked = asked_for(engine.protocol, engine.options) | {
+            "format": FORMAT,
+            "spec digest": spec_digest(engine.protocol.ir),
+            "layout": spec_digest(*engine.layout.slots.values(), program.locality.node),
+            "dead messages": spec_digest(*program.reduction.receipts.items()),
+            "first states": digest([engine.rows_of(engine.first)[0].tobytes()]),
+        }
+        with opening(save):
+            self.checkpoints = Checkpoints(save, asked)
+            self.pages = list(self._read_pages())
+            self._saved = {(d.looseness, d.number): d for d in self._read_tasks(program.nodes)}
+        self.earlier_seconds: float = self.checkpoints.figures.get("seconds", 0.0)
+        self._unsealed: list[tuple[Page, list[Done]]] = []
+        self._sealed_at = time.monotonic()
+
+    def take(self, tasks: Iterable[Task]) -> list[Done]:
+        """The saved results among some tasks."""
+        found = (self._saved.pop((task.looseness, task.number), None) for task in tasks)
+        return [done for done in found if done is not None]
+
+    def add(self, page: Page, done: list[Done]) -> None:
+        """Note some results, and the page that their rows need."""
+        self._unsealed.append((page, done))
+
+    @property
+    def is_due(self) -> bool:
+        """Whether it is time for a checkpoint."""
+        return time.monotonic() - self._sealed_at >= SECONDS
+
+    def seal(self, depth: int, seconds: float) -> None:
+        """Write a checkpoint, if a task has ended since the last one."""
+        results = [done for _, some in self._unsealed for done in some]
+        if not results:
+            return
+        # Forget first. After an interrupt, a page must not be written twice; the search ends then.
+        pages, self._unsealed = [page for page, _ in self._unsealed], []
+        draft = Draft(self.checkpoints.begin()).extended(
+            pages=(np.concatenate([[p.dialect, len(p.words)], p.words]) for p in pages),
+            tasks=map(_figures, results),
+            boxes=(rows.ravel() for done in results for rows in (done.kept, done.sent)),
+        )
+        self.checkpoints.seal(draft.finished(()), {"depth": depth, "seconds": seconds})
+        self._sealed_at = time.monotonic()
+
+    def close(self) -> None:
+        """Let other searches use the folder."""
+        self.checkpoints.close()
+
+    def _read_pages(self) -> Iterator[Page]:
+        for file in self.checkpoints.files("pages"):
+            words = np.fromfile(file.path, np.int64, file.count)
+            while len(words):
+                page, words = np.split(words, [2 + words[1]])
+                yield Page(int(page[0]), page[2:])
+
+    def _read_tasks(self, nodes: int) -> Iterator[Done]:
+        for tasks, boxes in zip(*map(self.checkpoints.files, ("tasks", "boxes")), strict=True):
+            rows = np.fromfile(boxes.path, np.int32, boxes.count).reshape(-1, Box.SETS + nodes)
+            for words in np.fromfile(tasks.path, np.int64, tasks.count).reshape(-1, _TASK_WORDS):
+                number, kinds, permits, beam, offers, states, new, leaving = words[:8].tolist()
+                counts, first_box = np.split(words[8:], 2)
+                kept, sent, rows = np.split(rows, [new, new + leaving])
+                looseness = Looseness(kinds, permits, beam)
+                yield Done(number, looseness, offers, states, counts, first_box, kept, sent)
+
+
+def _figures(done: Done) -> Words:
+    head = [done.number, *astuple(done.looseness), done.offers, done.states]
+    return np.concatenate([[*head, len(done.kept), len(done.sent)], done.counts, done.first_box])

@@ -1,0 +1,163 @@
+"""The one function that Python calls, so that the loops are compiled once."""
+
+from __future__ import annotations
+
+from ionian.model_check.explore.native.compiling.runtime import copy_words
+from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
+from ionian.model_check.explore.search.boxes.kernel.catalog import add_pages, catalog_of, read_row
+from ionian.model_check.explore.search.boxes.kernel.closure import advance, saturate
+from ionian.model_check.explore.search.boxes.kernel.cover import has_messages, rename_box
+from ionian.model_check.explore.search.boxes.kernel.heap import (
+    add_bit,
+    allocate,
+    clear,
+    end_of,
+    extend,
+    push,
+)
+from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
+from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Long, Short
+from ionian.model_check.explore.search.boxes.kernel.steps import steps_of, turn_to
+from ionian.model_check.explore.search.boxes.kernel.task import (
+    begin,
+    list_exits,
+    send,
+    take_exit,
+    work,
+)
+from ionian.model_check.explore.search.boxes.kernel.values import (
+    begin_label,
+    first_message,
+    kept_label,
+    list_words,
+    local_image,
+    local_of,
+    message_images,
+    message_of,
+    node_of,
+    note_if_loose,
+    orders_of,
+    set_of,
+    shared_image,
+    shared_of,
+)
+
+
+class Command:
+    """What `run` does. Each is named after the function that it calls."""
+
+    BEGIN, WORK, LOOSEN, GROW_CATALOG, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(8)
+    BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, FIND_HOLDER, RENAME_LABEL = range(8, 14)
+
+
+def run(
+    H: Array[Word], rows: Array[Int32], command: Word, first: Word, second: Word, third: Word
+) -> Word:
+    """Do a command. Returns its result, or 0."""
+    if command == Command.BEGIN:
+        begin(H, first, second, third)
+    elif command == Command.WORK:
+        return work(H, rows, first)
+    elif command == Command.LOOSEN:
+        loosen(H, first, second)
+    elif command == Command.GROW_CATALOG:
+        return extend(H, Arena.LASTING, catalog_of(first), second)
+    elif command == Command.ADD_PAGES:
+        add_pages(H, first, second)
+    elif command == Command.BOX_OF_STATE:
+        return box_of_state(H, first, second)
+    elif command == Command.SEND:
+        send(H, first)
+    elif command == Command.READ_ROW:
+        read_row(H, rows, first)
+    elif command == Command.BOX_AFTER:
+        return box_after(H, first, second)
+    elif command == Command.ADVANCE:
+        turn_to(H, H[first + Box.SHARED])
+        return advance(H, first)
+    elif command == Command.EXAMINE:
+        return examine(H, first)
+    elif command == Command.STEPS_OF:
+        turn_to(H, third)
+        return steps_of(H, first, second, Short.RECEIVED)
+    elif command == Command.FIND_HOLDER:
+        return find_holder(H, rows, first)
+    elif command == Command.RENAME_LABEL:
+        return rename_label(H, first, second)
+    return 0
+
+
+def loosen(H: Array[Word], kinds: Word, permits: Word) -> None:
+    """Choose the loose kinds of messages, and the joint actions that lose their guards."""
+    H[At.LOOSE_KINDS], H[At.PERMITS] = kinds, permits | 1
+    clear(H, Short.LOOSE, H[At.CAPACITY])
+    for message in range(first_message(H), H[Long.MESSAGES + Item.COUNT]):
+        note_if_loose(H, message)
+
+
+def box_of_state(H: Array[Word], row: Word, size: Word) -> Word:
+    """A new box with one state."""
+    box = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
+    begin_label(H, 0)
+    H[box + Box.SHARED], H[box + Box.LABEL] = shared_of(H, row), kept_label(H)
+    orders_of(H, H[box + Box.SHARED])
+    for node in range(H[At.NODES]):
+        H[Long.MAPPED], H[Long.MAPPED + Item.COUNT] = local_of(H, row, node), 1
+        H[box + Box.SETS + node] = set_of(H, Long.MAPPED)
+    list_words(H, row, size)
+    for i in range(Long.WORDS, end_of(H, Long.WORDS)):
+        add_bit(H, box + Box.MESSAGES, message_of(H, H[i]))
+    return box
+
+
+def box_after(H: Array[Word], box: Word, at: Word) -> Word:
+    """A new box, after an exit."""
+    take_exit(H, box, at)
+    after = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
+    copy_words(H, after, H, Short.OFFER, H[At.BOX_SIZE])
+    return after
+
+
+def examine(H: Array[Word], box: Word) -> Word:
+    """Saturate a box, and list its exits. Returns all its flags."""
+    turn_to(H, H[box + Box.SHARED])
+    saturate(H, box)
+    return 0 if H[At.TROUBLE] else flags_of(H, box) | list_exits(H, box)
+
+
+def rename_label(H: Array[Word], label: Word, order: Word) -> Word:
+    """A renamed label."""
+    begin_label(H, shared_image(H, H[label], order) if H[label] != 0 else 0)
+    for i in range(label + 1, end_of(H, label)):
+        push(H, Long.LABEL, H[message_images(H, order) + H[i]])
+    return kept_label(H)
+
+
+def find_holder(H: Array[Word], rows: Array[Int32], single: Word) -> Word:
+    """For the audit: make `Short.OFFER` a box among some rows that covers a box of one state.
+
+    Returns the order that renames the state, or -1. The index has no part in this.
+    """
+    orders = orders_of(H, H[single + Box.SHARED])
+    for number in range(rows.size // (Box.SETS + H[At.NODES])):
+        read_row(H, rows, number)
+        for i in range(orders, end_of(H, orders)):
+            if holds_state(H, single, H[i]):
+                return H[i]
+    return -1
+
+
+def holds_state(H: Array[Word], single: Word, order: Word) -> bool:
+    """Whether a state of `Short.OFFER` covers a renamed state."""
+    for node in range(H[At.NODES]):
+        local = local_image(H, H[H[single + Box.SETS + node]], order)
+        members = H[Short.OFFER + Box.SETS + node_of(H, local)]
+        at = members
+        while at < end_of(H, members) and H[at] != local:
+            at += 1
+        if at == end_of(H, members):
+            return False
+    rename_box(H, single, order)
+    copy_words(H, Short.TURNED + Box.MESSAGES, H, Short.OFFER + Box.MESSAGES, H[At.CAPACITY])
+    H[Short.TURNED + Box.KNOWN] = 0
+    return has_messages(H, Short.TURNED, single + Box.MESSAGES, order)

@@ -1,0 +1,41 @@
+"""Decides from the spec and the options whether a search can keep boxes."""
+
+from __future__ import annotations
+
+import math
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.cost import is_costly
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.symmetry import symmetric_sorts
+from ionian.model_check.explore.prepare.reduction.locality import Locality, NotLocal, Unsuited
+from ionian.model_check.explore.prepare.reduction.messages import message_sets
+from ionian.model_check.explore.search.boxes.kernel.records import MOST_NODES, MOST_WORDS
+from ionian.spec.language import Protocol, ir
+
+MOST_FLAGS = 60
+MOST_ORDERS = 720
+
+
+def locality_of(protocol: Protocol, options: Options) -> Locality:
+    """The split of the spec. Raises NotLocal if there is none, or if it exceeds a limit."""
+    if options.constraints:
+        raise NotLocal("a constraint may cut a box in two")
+    spec, layout = protocol.ir, Layout(protocol)
+    locality = Locality.of(spec, message_sets(protocol, options))
+    if not 2 <= layout.size(locality.node) <= MOST_NODES:
+        raise NotLocal(f"boxes need 2 to {MOST_NODES} nodes")
+    for slot in layout.tagged:
+        if slot.variable.name not in locality.sent:
+            found = f"`{slot.variable.name}` is a large set, but not one of messages"
+            instead = "give its members fewer fields, or keep them in a map from nodes"
+            raise Unsuited(found, slot.variable.place, instead)
+    leaving = sum(map(ir.may_leave_scope, spec.actions))
+    if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MOST_FLAGS:
+        raise NotLocal("the spec has too many actions and witnesses")
+    if layout.fixed_words >= MOST_WORDS or is_costly(protocol):
+        raise NotLocal("a single state is too large")
+    sorts = symmetric_sorts(layout) if options.symmetry else []
+    if math.prod(math.factorial(layout.size(sort)) for sort in sorts) > MOST_ORDERS:
+        raise NotLocal(f"a state has more than {MOST_ORDERS} renamings")
+    return locality

@@ -1,0 +1,230 @@
+"""The generated program of a search over boxes. It has no loops: it answers questions on rows."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ionian.model_check.explore.native.generating.actions import (
+    _STEP_SIGNATURE,
+    ActionTranslator,
+    define,
+)
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.native.generating.signatures import members_of
+from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
+from ionian.model_check.explore.prepare.reduction.locality import Owned, Reach, Term
+from ionian.model_check.explore.search.boxes.fates import fate_tables, write_fates, write_kinds
+from ionian.model_check.explore.search.boxes.kernel import answers
+from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
+from ionian.model_check.explore.search.boxes.premise import locality_of
+from ionian.model_check.explore.search.program.codegen import Program, _call
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import ir
+from ionian.spec.language.types import RecordType, SortType
+
+
+@dataclass(frozen=True)
+class Probed:
+    """A property. `found` is the source of the condition under which it raises its flag."""
+
+    found: str
+    flag: int
+    on_step: bool
+    reach: Reach
+
+
+@dataclass
+class TestGroup:
+    """Properties that are evaluated together (`kernel/records.py`, `Test`)."""
+
+    nodes: int
+    reads_shared: bool
+    on_step: bool
+    members: list[Probed] = field(default_factory=list)
+
+    @property
+    def flags(self) -> int:
+        """The flags that it looks for."""
+        return sum({member.flag for member in self.members})
+
+    @property
+    def reads_messages(self) -> bool:
+        """Whether it needs the messages of the box."""
+        return any(member.reach.reads_messages for member in self.members)
+
+    @property
+    def view(self) -> frozenset[str]:
+        """The local variables that it reads."""
+        return frozenset().union(*(member.reach.local for member in self.members))
+
+
+class BoxProgram(Program):
+    """A program with the functions that `kernel/answers.py` calls."""
+
+    loops = (answers,)
+
+    @property
+    def fates(self) -> list[int]:
+        """The tables of dead messages."""
+        return fate_tables(self.layout, self.reduction.receipts)
+
+    def _actions(self, fairness: Fairness | None) -> None:
+        actions = self.protocol.ir.actions
+        self.locality = locality_of(self.protocol, self.options)
+        self.nodes = self.layout.size(self.locality.node)
+        flags = (DOUBT << i for i in itertools.count(1))
+        self.witness_flags = {witness.name: next(flags) for witness in self.witnesses}
+        self.action_flags = {action.name: next(flags) for action in actions}
+        self.leaving_flags = {a.name: next(flags) for a in actions if ir.may_leave_scope(a)}
+        self.writer.lines.append(f"FIRST_ACTION = {self.action_flags[actions[0].name]}")
+        check_ranges(self.layout, actions)
+        calls = [c for i, owned in enumerate(self.locality.actions) for c in self._action(i, owned)]
+        define(self.writer, f"own_steps(group, {_STEP_SIGNATURE[1:]}")
+        for condition, call in calls:
+            self.writer.when(condition, call)
+        define(self.writer, "left_scope(EV)")
+        self.writer.line("flags = 0")
+        for at, action in enumerate(actions, len(actions)):
+            if flag := self.leaving_flags.get(action.name):
+                self.writer.when(f"EV[{at}] != 0", f"EV[{at}] = 0", f"flags |= {flag}")
+        self.writer.line("return flags")
+
+    def joint_group(self, permit: int) -> int:
+        """The group that has a joint action with all its guards."""
+        return 2 * (len(self.locality.joint) + 1 + permit)
+
+    def _action(self, number: int, owned: Owned) -> Iterator[tuple[str, str]]:
+        """Write the functions of an action. Yields the condition of each, and its call.
+
+        A *group* is twice a permit, plus 1 for steps that touch shared variables. Receipts follow
+        the last permit. They also belong to permit 0, because their guard may be a removed rule.
+        """
+        joint, touches_shared = self.locality.joint, self.locality.touches_shared
+        if owned.foreign:
+            permit = joint.index(owned) + 1
+            forms = [("act", owned.action, [self.joint_group(permit)])]
+            if relaxed := owned.relaxed:
+                forms.append(("relaxed", relaxed, [2 * permit + touches_shared(relaxed)]))
+        else:
+            permits = [0, len(joint) + 1] if owned.receives else [0]
+            forms = [("act", owned.action, [2 * p + touches_shared(owned.action) for p in permits])]
+        for form, action, groups in forms:
+            call = f"{form}_{number}_{action.name}{_STEP_SIGNATURE}"
+            define(self.writer, call)
+            self.writer.line("leaves = False")
+            self.writer.leaves = False
+            _OwnedAction(self.writer, number, owned.owner).write(action)
+            yield " or ".join(f"group == {group}" for group in groups), call
+
+    def _reductions(self, symmetry: bool) -> None:
+        self._write_renaming(symmetric_sorts(self.layout) if symmetry else [])
+        write_fates(self.writer, self.locality, self.reduction.receipts)
+        self.kinds = write_kinds(self.writer, self.locality.sent)
+        probed = list(self._probed())
+        self.tests = self._grouped(probed)
+        self._write_tests()
+        define(self.writer, "step_flags(S, o, n, C, c, m, notes)")
+        self.writer.line(f"flags = 0 if well_typed(C, c, m) else {DOUBT}")
+        for p in probed:
+            if p.on_step and p.reach.is_narrow:
+                self.writer.when(p.found, f"flags |= {p.flag}")
+        self.writer.line("return flags")
+
+    def _write_renaming(self, sorts: list[SortType]) -> None:
+        """Write `renamed`. An order has the nodes' new names, then those of each symmetric sort."""
+        writer, layout, orbit = self.writer, self.layout, Orbit(self.writer, sorts)
+        orbit.write_permuters()
+        define(writer, "renamed(C, c, m, order, R)")
+        at = self.nodes
+        for i, size in enumerate(map(layout.size, sorts)):
+            writer.line(f"p{i} = part_of(C, order + {at}, {size})")
+            at += size
+        for slot in orbit.slots:
+            orbit._image_of(slot)
+        for slot in layout.tagged:
+            with orbit.values.over(members_of(slot)):
+                image = orbit.permuted(slot.member, orbit.values.names["x"])
+                writer.line(f"R[{layout.fixed_words}] = {orbit.values.tagged(slot, image)}")
+        self.sorts = sorts
+        self.orders: list[tuple[tuple[int, ...], ...]] = []
+        for parts in itertools.product(
+            *(itertools.permutations(range(layout.size(s))) for s in sorts)
+        ):
+            own = (
+                part for sort, part in zip(sorts, parts, strict=True) if sort == self.locality.node
+            )
+            self.orders.append((next(own, tuple(range(self.nodes))), *parts))
+
+    def _probed(self) -> Iterator[Probed]:
+        chosen, locality = self.options.properties, self.locality
+        for p in self.protocol.ir.safety_properties:
+            if chosen is None or p.name in chosen:
+                reach = locality.reach(p.body, negated=False)
+                yield Probed(f"not {_call(p)}", VIOLATION, p.on_step, reach)
+        for p in self.witnesses:
+            reach = locality.reach(p.body, negated=True)
+            yield Probed(_call(p), self.witness_flags[p.name], p.on_step, reach)
+        for mapping in self.protocol.ir.refinements:
+            if mapping.name == self.options.refinement:
+                refused = "not allowed_by_mapping(S, o, n, C, c, m, notes)"
+                yield Probed(refused, VIOLATION, True, locality.reach_of_mapping(mapping))
+
+    def _grouped(self, probed: list[Probed]) -> list[TestGroup]:
+        """Each property has a test of states; for a property of steps, that tests a stutter.
+
+        A narrow one is also tested with each step of a node alone. A *wide* one needs the others.
+        """
+        groups: dict[object, TestGroup] = {}
+        for p in probed:
+            nodes = self.nodes if p.reach.nodes is None else min(p.reach.nodes, self.nodes)
+            shared = p.reach.reads_shared
+            # For several nodes, a common view would multiply the combinations.
+            key = (nodes, shared, p.reach.local if nodes > 1 else None, p.reach.reads_messages)
+            groups.setdefault(key, TestGroup(nodes, shared, False)).members.append(p)
+            if p.on_step and not p.reach.is_narrow:
+                # A conjunct without the moving node sees a stutter, unless it reads what is shared.
+                others = min(nodes if shared else nodes - 1, self.nodes - 1)
+                groups[p] = TestGroup(others, shared, True, [p])
+        return list(groups.values())
+
+    def _write_tests(self) -> None:
+        writer = self.writer
+        define(writer, "test_flags(test, wanted, S, o, n, C, c, m, notes)")
+        writer.line("flags = 0")
+        for number, test in enumerate(self.tests):
+            with writer.block(f"if test == {number}:"):
+                for p in test.members:
+                    flag = p.flag if p.on_step == test.on_step else DOUBT
+                    writer.when(f"wanted & {p.flag} != 0 and {p.found}", f"flags |= {flag}")
+        writer.line("return flags")
+
+
+class _OwnedAction(ActionTranslator):
+    """Writes the steps of an action that node p owns. Node 0 takes those that have no owner."""
+
+    def __init__(self, writer: Writer, number: int, owner: Term | None) -> None:
+        super().__init__(writer, number, None)
+        self.owner = owner
+
+    def _count(self, act: ir.Action) -> None:
+        """Nothing is counted, since each step is taken once for many states."""
+
+    def _level(
+        self,
+        act: ir.Action,
+        guards: list[list[ir.Statement]],
+        effects: list[ir.Statement],
+        level: int,
+    ) -> None:
+        if self.owner is None and level == 0:
+            self.writer.when("p != 0", "continue")
+        if self.owner and level and (bound := act.parameters[level - 1]).name == self.owner[0]:
+            node: ir.Expr = ir.Name(type=bound.type, name=bound.name)
+            for name in self.owner[1:]:
+                assert isinstance(node.type, RecordType)
+                node = ir.Field(type=dict(node.type.fields)[name], record=node, name=name)
+            self.writer.when(f"{self.code(node)} != p", "continue")
+        super()._level(act, guards, effects, level)

@@ -1,0 +1,144 @@
+"""An explorer that learns only at the end of a level which of its states are new.
+
+A disk or another machine knows the older states.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+import numpy.typing as npt
+
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.search.breadth_first.explorer import Buffers, Explorer
+from ionian.model_check.explore.search.storing.chunks import (
+    FINGERPRINT,
+    Chunk,
+    Fingerprints,
+    Marks,
+    OnDisk,
+    Positions,
+    Spilled,
+)
+from ionian.model_check.explore.search.storing.saved import Draft, writing
+from ionian.model_check.explore.search.storing.visited import Visited
+from ionian.spec.language import Protocol
+
+
+@dataclass
+class Found:
+    """The states that a worker found in a slice: their links, actions, fingerprints and rows.
+
+    `known` marks those that were taken out.
+    """
+
+    children: Positions
+    positions: Positions
+    actions: npt.NDArray[np.uint8]
+    fingerprints: Fingerprints | OnDisk
+    rows: Chunk | Spilled | None
+    known: Marks | None = None
+
+    def without(self, known: Marks) -> None:
+        """Take out states that are not new after all."""
+        parents = np.searchsorted(
+            np.cumsum(self.children, dtype=np.int64), np.flatnonzero(known), "right"
+        )
+        self.children -= np.bincount(parents, minlength=len(self.children)).astype(np.uint16)
+        self.positions, self.actions, self.known = (
+            self.positions[~known],
+            self.actions[~known],
+            known,
+        )
+        if self.rows is not None:
+            self.rows = self.rows.without(known) if len(self.actions) else None
+
+
+class LateExplorer(Explorer):
+    """One search, with wide fingerprints.
+
+    Checking an old state a second time does no harm: it was good before.
+    """
+
+    wide = True
+    table: Visited
+
+    def __init__(self, protocol: Protocol, options: Options) -> None:
+        super().__init__(protocol, options)
+        self.table = Visited(self.workers, self.code)
+        self.found: list[Found] = []
+        self.outcome.fingerprint_bits = 8 * FINGERPRINT.itemsize
+
+    def program_digest(self) -> str:
+        """Differs between two searches if their steps or properties do."""
+        return digest([self.program.source.encode(), repr(self.masks).encode()])
+
+    def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
+        """Keep what a worker has found until the end of the level.
+
+        It goes to disk if there is a folder, and a third of the memory is in use.
+        """
+        count, kept = int(b.notes[kernel.FOUND]), int(b.notes[kernel.ACCEPTED])
+        new = b.accepted[:count]
+        actions = b.found_meta[:count].astype(np.uint8)[new]
+        fingerprints = b.found_print.view(FINGERPRINT)[:count][new]
+        last = Found(children, b.positions[:kept].copy(), actions, fingerprints, found)
+        if found is not None and self.options.save and memory.held() > self.memory_limit // 3:
+            last.fingerprints = self._spill(fingerprints)
+            last.rows = Spilled(
+                self._spill(found.rows), self._spill(np.diff(found.offsets).astype(np.int32))
+            )
+        self.found.append(last)
+
+    def _spill(self, array: npt.NDArray[Any]) -> OnDisk:
+        assert self.options.save
+        with writing(self.options.save.folder):
+            return OnDisk.temporary(array, self.options.save.folder / "spilled")
+
+    @property
+    def found_count(self) -> int:
+        """The number of states found in this level."""
+        return sum(len(found.actions) for found in self.found)
+
+    def fingerprints(self) -> Iterator[Fingerprints]:
+        """The fingerprints of the states found in this level, slice by slice."""
+        for found in self.found:
+            every = np.asarray(found.fingerprints)
+            yield every if found.known is None else every[~found.known]
+
+    def take_out(self, known: Iterable[Marks]) -> None:
+        """Take the known states of each slice out of the level, and out of the figures."""
+        for found, old in zip(self.found, known, strict=True):
+            if old.any():
+                self.outcome.distinct_states -= int(np.count_nonzero(old))
+                self.totals["new"] -= np.bincount(
+                    found.actions[old], minlength=len(self.totals["new"])
+                )
+                found.without(old)
+
+    def write_level(self, draft: Draft, fingerprints: Iterable[Fingerprints]) -> Draft:
+        """Add fingerprints, and the links of the states found, to a checkpoint."""
+        return draft.extended(
+            fingerprints=fingerprints,
+            children=(f.children for f in self.found),
+            positions=(f.positions for f in self.found),
+        )
+
+    def end_level(self) -> None:
+        """Make the states that are left the next level."""
+        self.following, self.found = (
+            [found.rows for found in self.found if found.rows is not None],
+            [],
+        )
+        super().end_level()
+
+
+def digest(pieces: Iterable[bytes]) -> str:
+    """A hash that is short enough for a message."""
+    return hashlib.sha256(b"".join(pieces)).hexdigest()[:16]

@@ -1,0 +1,101 @@
+"""Asks the machine code of a finished search about single states, for the audit.
+
+The probe calls the very function that the search has called, so nothing is compiled for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.search.audit.compiled import CompiledAudit, Expansion, Successor
+from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.search.audit.sample import Budget
+from ionian.model_check.explore.search.storing.chunks import Chunk
+from ionian.model_check.explore.search.storing.table import Table, Words
+from ionian.spec.language import State
+
+if TYPE_CHECKING:
+    from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+
+
+class Probe:
+    """Audits the sample of an explorer."""
+
+    def __init__(self, explorer: Explorer) -> None:
+        self.explorer = explorer
+        self.buffers = explorer.buffers[0]
+        self.budget = Budget(explorer.outcome.generated_states)
+        self.reference = Reference(explorer.protocol, explorer.options, self.budget)
+        self.audit = CompiledAudit(self.reference, explorer.fairness)
+        self._states: dict[bytes, State] = {}
+        # With two shards, `expand` only reads the table.
+        self._empty = Table(2, explorer.code, explorer.wide)
+
+    def run(self, also: Callable[[State, Words], None] | None = None) -> list[State]:
+        """Compare the states of the sample until the budget ends. Returns those compared."""
+        compared = []
+        for row in self.explorer.sample:
+            if self.budget.spent:
+                break
+            state = self._state_of(row)
+            self.audit.compare(state, self._expansion(row))
+            self._demand_visited(state)
+            if also is not None:
+                also(state, row)
+            compared.append(state)
+        # At a limit of the depth, the last level was checked but not expanded.
+        for chunk in self.explorer.frontier[:1]:
+            self._last_level(chunk.load())
+        return compared
+
+    def _last_level(self, chunk: Chunk) -> None:
+        self.budget = self.reference.budget = Budget(0)
+        for number in range(0, chunk.count, 1 + chunk.count // 16):
+            if self.budget.spent:
+                return
+            state = self._state_of(chunk.row(number))
+            self.reference.demand_invariants(state, "a state of the search")
+
+    def _state_of(self, row: Words) -> State:
+        key = row.tobytes()
+        if key not in self._states:
+            try:
+                self._states[key] = self.explorer.state_of(row)
+            except IndexError:
+                raise AuditError("compiled code makes a value outside the scope") from None
+            self.budget.spend(5 * weight(self._states[key]))
+        return self._states[key]
+
+    def _expand(self, row: Words) -> None:
+        """Leave the steps of a state in the buffers."""
+        chunk = Chunk(row, np.array([0, len(row)], np.int64))
+        table = self._empty if self.explorer.wide else self.explorer.table
+        self.budget.spend(200)
+        while self.explorer.expand_one(chunk, table):
+            self.buffers.grow()
+
+    def _demand_visited(self, state: State) -> None:
+        """The table must have all successors, unless disks or other machines hold a part of it."""
+        if self.buffers.notes[kernel.FOUND] and not self.explorer.wide:
+            raise AuditError.at(state, "the search has lost a successor of a state")
+
+    def _expansion(self, row: Words) -> Expansion:
+        self._expand(row)
+        b = self.buffers
+        found = Expansion([], {}, set())
+        for k in range(b.notes[kernel.ROWS]):
+            meta = int(b.cand_meta[k])
+            condition = (meta >> 8 & 65535) - 1
+            words = b.cand[b.cand_at[k] : b.cand_at[k + 1]]
+            if self.explorer.fairness is not None and not len(words):
+                found.leaving.add(condition)
+                continue
+            after = self._state_of(words)
+            found.successors.append(Successor(self.explorer.actions[meta & 255], condition, after))
+            if b.cand_tail[k]:
+                found.fingerprints[after] = int(b.cand_tail[k])
+        return found

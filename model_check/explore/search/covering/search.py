@@ -1,0 +1,265 @@
+"""Runs a search with covering: its rounds, limits and figures, and the way to a violation."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
+
+import numpy as np
+
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import (
+    NotCompilable,
+    Options,
+    Outcome,
+    Progress,
+    Violation,
+    auditing,
+    end_after,
+    ending_in_order,
+)
+from ionian.model_check.explore.common.estimate import estimate
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.prepare.reduction.covering import Link, replay
+from ionian.model_check.explore.search.audit.sample import Sample
+from ionian.model_check.explore.search.covering import loops
+from ionian.model_check.explore.search.covering.probe import CoveringProbe
+from ionian.model_check.explore.search.covering.program import CoveringProgram
+from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
+from ionian.model_check.explore.search.covering.waiting import Waiting
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, Engine
+from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, State
+
+FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
+"""A round has about so many steps. Small rounds retire more states before they are expanded."""
+FIRST_PARENTS = 16
+FEW_PARENTS = 64
+"""A round with fewer parents is not worth waking threads."""
+LOOK_SECONDS = 0.05
+
+
+class CoveringSearch(Engine):
+    """One search."""
+
+    program_class = CoveringProgram
+
+    def __init__(self, protocol: Protocol, options: Options) -> None:
+        began = time.perf_counter()
+        super().__init__(protocol, options)
+        with guarded(protocol, "init", None):
+            self.first = options.start or tuple(protocol.initial_states())
+        self.workers = [Worker(self, number, options.workers) for number in range(options.workers)]
+        self.kept, self.found = Kept(self.layout.fixed_words), Successors(options.workers)
+        self.parents: Words = np.zeros(0, np.int64)
+        self.waiting = Waiting()
+        self.counts = np.zeros_like(self.workers[0].counts)
+        self.new = np.zeros(len(self.actions), np.int64)
+        self.sample = Sample[int]()
+        self.bad_step: tuple[str, int] | None = None
+        """The first violation: the property, and the link of the step."""
+        self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
+        self.outcome.levels = self.waiting.levels
+        self.compile(self._compile)
+        self.began = self.reported_at = self.next_look = time.perf_counter()
+        self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
+
+    def _compile(self) -> None:
+        """Run both phases on empty input."""
+        worker, found = self.workers[0], self.found
+        self.code.mark_initial(0, found.cand, found.cand_at, found.marks, found.meta)
+        worker.expand(self.parents, 0, 0, self.kept, found)
+        self.code.rehash(worker.table[:0], worker.table)
+        worker.collect(found)
+        worker.admit(self.parents, self.kept, found)
+
+    def run(self) -> Outcome:
+        """Explore until all states are covered, a property is violated, or a limit is reached."""
+        out = self.outcome
+        with ThreadPoolExecutor(len(self.workers)) as self.pool:
+            with ending_in_order(out):
+                self._rounds()
+            self._report()
+            if self.options.audit and out.found_nothing:
+                with auditing(out):
+                    self.audit()
+        return out
+
+    def audit(self) -> None:
+        """Let CPython check a sample. Raises AuditError if it disagrees."""
+        self.outcome.sample = CoveringProbe(self).run()
+
+    def _rounds(self) -> None:
+        self.offer(self.first)
+        self._admit(np.zeros(len(self.first), np.int64))
+        self.new[:] = 0
+        size = FIRST_PARENTS
+        while self.waiting.count and not self.bad_step:
+            self._look()
+            chosen = self.waiting.take(size)
+            entries = chosen[~self.kept.retired(chosen & loops.HALF)]
+            self.parents = entries & loops.HALF
+            steps = self._expand()
+            self._admit((entries >> 32) + 1)
+            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MOST_STEPS)
+            size = min(2 * size, wanted, 1 + wanted * len(chosen) // (1 + steps))
+
+    def _report(self) -> None:
+        out = self.outcome
+        self._note_costs()
+        enabled = self.counts[2 * len(self.actions) + 2 :] + sum(w.sends for w in self.workers)
+        tried = self.counts[: len(self.actions)] + sum(w.sends for w in self.workers)
+        out.coverage = self.coverage(tried, enabled, self.new)
+        out.left_scope = self.left_scope(self.counts)
+        if self.bad_step:
+            out.violation = self._violation(*self.bad_step)
+
+    def offer(self, states: Sequence[State]) -> None:
+        """Make some states the successors of a round, in place of phase 1."""
+        rows, offsets = self.rows_of(states)
+        count = len(states)
+        while len(rows) > self.found.words or count >= self.found.rows:
+            self._grow()
+        found = self.found
+        found.spans[:] = 0
+        found.cand[: len(rows)], found.cand_at[: count + 1], found.spans[1] = rows, offsets, count
+        self.code.mark_initial(count, found.cand, found.cand_at, found.marks, found.meta)
+        self.parents = ~np.arange(count, dtype=np.int64)
+
+    def _side_by_side(self, work: Callable[[Worker], None]) -> None:
+        here = len(self.workers) if len(self.parents) < FEW_PARENTS else 1
+        others = [self.pool.submit(work, worker) for worker in self.workers[here:]]
+        try:
+            for worker in self.workers[:here]:
+                work(worker)
+        finally:
+            if others:
+                wait(others)
+        for other in others:
+            other.result()
+
+    def _grow(self) -> None:
+        memory.end_above(self.memory_limit, memory.held() + self.found.cand.nbytes)
+        self.found = Successors(len(self.workers), 2 * self.found.rows)
+
+    def _expand(self) -> int:
+        """Phase 1. Returns the number of steps."""
+
+        def expand(worker: Worker) -> None:
+            low = len(self.parents) * worker.number // len(self.workers)
+            high = len(self.parents) * (worker.number + 1) // len(self.workers)
+            worker.expand(self.parents, low, high, self.kept, self.found)
+
+        self._side_by_side(expand)
+        while any(worker.notes[kernel.FULL] for worker in self.workers):
+            self._grow()
+            self._side_by_side(expand)
+        self._raise_undefined()
+        for worker in self.workers:
+            self.refuse_many_steps(worker.notes)
+            self.counts += worker.counts
+        steps = sum(int(worker.notes[kernel.GENERATED]) for worker in self.workers)
+        self.outcome.generated_states += steps
+        return steps
+
+    def decide(self) -> None:
+        """Phase 2. It leaves the fate of each successor with its worker."""
+
+        def begin(worker: Worker) -> None:
+            worker.collect(self.found)
+            worker.admit(self.parents, self.kept, self.found)
+
+        self._give_blocks()
+        self._side_by_side(begin)
+        while stuck := [worker for worker in self.workers if worker.needs_room]:
+            self._give_blocks()
+            for worker in stuck:
+                decided = worker.cursor[loops.DECIDED]
+                worker.admit(self.parents, self.kept, self.found)
+                if worker.needs_room and worker.cursor[loops.DECIDED] == decided:
+                    raise NotCompilable("a state has too many messages for the native engine")
+
+    def _admit(self, depths: Words) -> None:
+        """Run phase 2, and let the new states wait. `depths` is that of each parent's children."""
+        self.decide()
+        self._raise_undefined()
+        fresh = [(worker, np.flatnonzero(worker.fates > 0)) for worker in self.workers]
+        numbers = np.concatenate([worker.own[new] for worker, new in fresh])
+        order = np.argsort(numbers, kind="stable")
+        fates = np.concatenate([worker.fates[new] for worker, new in fresh])[order]
+        origins, offsets = self.found.meta[numbers[order]], fates & loops.HALF
+        entries, urgent = depths[origins >> 40] << 32 | offsets, fates > loops.HALF
+        self.waiting.add(entries[urgent], entries[~urgent])
+        self.sample.offer(len(offsets), offsets.item)
+        self.new += np.bincount(origins & 255, minlength=len(self.new))
+        self.outcome.distinct_states += len(offsets)
+        self.outcome.depth = max(self.outcome.depth, int(entries.max(initial=0)) >> 32)
+        self._note_findings(depths)
+
+    def _give_blocks(self) -> None:
+        for worker in self.workers:
+            if worker.cursor[loops.SPARE] == kernel.NONE:
+                worker.cursor[loops.SPARE] = self.kept.new_block()
+
+    def _note_findings(self, depths: Words) -> None:
+        """Note the witnesses of a round, and its first violation. A step comes before a state."""
+        if None in self.outcome.witnesses.values():
+            self._note_witnesses(depths)
+        if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
+            where, name = min(found, key=lambda bad: (bad[0], bad[1] in self.program.state_names))
+            self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
+
+    def _note_witnesses(self, depths: Words) -> None:
+        out = self.outcome
+        seen = np.bitwise_or.reduce([worker.seen for worker in self.workers])
+        for name, reached in zip(out.witnesses, seen, strict=True):
+            if reached and out.witnesses[name] is None:
+                out.witnesses[name] = int(depths.max())
+        for worker in self.workers:
+            worker.seen[:] = seen
+
+    def _raise_undefined(self) -> None:
+        """Raise the error for the first expression without a value. The interpreter words it."""
+        failed = [worker.notes for worker in self.workers if worker.notes[kernel.UNDEFINED]]
+        if not failed:
+            return
+        notes = min(failed, key=lambda notes: int(notes[kernel.NEXT_PARENT]))
+        parent = int(self.parents[notes[kernel.NEXT_PARENT]])
+        state = self.first[~parent] if parent < 0 else self.state_of(self.kept.row(parent))
+        self.interpret((state,), int(parent >= 0))
+        raise self.undefined(notes, state)
+
+    def _violation(self, name: str, link: int) -> Violation:
+        path: list[Link] = []
+        while (parent := link >> 16) >= 0:
+            path.append(Link(self.state_of(self.kept.row(parent)), link & 65535))
+            link = int(self.kept.words[parent - 2])
+        return Violation(name, (), replay(self.program.reduction, self.first[~parent], path[::-1]))
+
+    def _note_costs(self) -> None:
+        # Loops are optimized while the search runs. That is compiling, not exploring.
+        paused = self.code.compile_seconds - self.compiled_before
+        self.outcome.compile_seconds = self.prepared + paused
+        self.outcome.seconds = time.perf_counter() - self.began - paused
+        self.outcome.memory = max(self.outcome.memory, memory.held())
+
+    def _look(self) -> None:
+        """Report progress, and end the search at a limit of time or memory."""
+        out, now = self.outcome, time.perf_counter()
+        tables = sum(worker.larger_table(2 * len(worker.own)) for worker in self.workers)
+        if now < self.next_look and not tables:
+            return
+        self.next_look = now + LOOK_SECONDS
+        self._note_costs()
+        words = tables + len(self.workers) * loops.BLOCK
+        memory.end_above(self.memory_limit, out.memory + 8 * words)
+        end_after(self.options.max_time, out.seconds)
+        if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
+            self.reported_at = now
+            busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
+            figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
+            self.options.progress(
+                Progress(*figures, self.waiting.count, busiest, estimate(out.levels, None), True)
+            )

@@ -1,0 +1,66 @@
+"""Lets the workers of a fleet do the tasks of a search over boxes (`../native/boxes/crew.py`)."""
+
+from __future__ import annotations
+
+import typing
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.search.boxes.crew import Work
+from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.boxes.worker import BoxWorker, Page, Report, Task
+from ionian.model_check.explore.search.distributed import search
+from ionian.model_check.explore.search.distributed.part import demand_versions, versions
+from ionian.model_check.explore.search.storing.table import Words
+from ionian.spec.language import Protocol
+
+_SLICES = 4
+"""A worker idles while its report travels, so it reports less often than a thread."""
+
+
+class BoxFleet(search.Fleet, typing.Protocol):
+    """A fleet of `BoxPart`s, which need not wait for each other."""
+
+    def call_one(self, number: int, method: str, seconds: float, *arguments: object) -> Any:
+        """Call a method of one part. Raises `WorkerLost` as `call` does."""
+
+
+class BoxPart:
+    """A worker in a process of its own. It holds nothing that the search could lose."""
+
+    def __init__(self, protocol: Protocol, options: Options, number: int, _: int) -> None:
+        self.engine, self.number = BoxEngine(protocol, options), number
+
+    def begin(self, expected: dict[str, str], first_dialect: int, base: Words) -> None:
+        """Raise IonianError if this worker cannot take part."""
+        demand_versions(self.engine, expected)
+        self.engine.base = base  # the search may begin at another state than the spec
+        self.worker = BoxWorker(self.engine, first_dialect + self.number)
+
+    def work(self, pages: Sequence[Page], tasks: Sequence[Task]) -> Report:
+        """`BoxWorker.work`, within this worker's share of the memory."""
+        memory.end_above(self.engine.memory_limit, memory.held())
+        return self.worker.work(pages, tasks, _SLICES)
+
+
+def explore_boxes(
+    protocol: Protocol, options: Options, start: Callable[[Options], BoxFleet]
+) -> Outcome:
+    """The search over boxes. `start` is called again if a fleet has lost all its workers."""
+    with ExitStack() as running:
+
+        def hire(engine: BoxEngine, dialect: int) -> list[Work]:
+            running.close()
+            fleet = start(replace(options, save=None, start=None, max_time=None, progress=None))
+            running.callback(fleet.close)
+            given = versions(engine), dialect, engine.base
+            fleet.call(["begin"], [given] * fleet.size, search.PATIENCE)
+            return [partial(fleet.call_one, i, "work", search.PATIENCE) for i in range(fleet.size)]
+
+        return BoxSearch(protocol, options, hire).run()

@@ -1,0 +1,437 @@
+"""The reference explorer: CPython runs the spec itself and compares whole states.
+
+It is slow and exact, and right if engines differ.
+
+The order of the search is the contract in `explore/common/contract.py`. It is breadth-first,
+so counterexamples are the shortest.
+"""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, fields, is_dataclass
+from functools import cached_property
+from typing import Any
+
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import (
+    BY_STUTTER,
+    ActionCoverage,
+    Options,
+    Outcome,
+    Progress,
+    Violation,
+    end_after,
+    ending_in_order,
+)
+from ionian.model_check.explore.common.estimate import estimate
+from ionian.model_check.explore.prepare.reduction.messages import MessageReduction, only_sends
+from ionian.model_check.explore.search.audit.sample import Sample
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.running.evaluation import (
+    DEADLOCK,
+    TYPE_INVARIANT,
+    abstraction,
+    attempts,
+    guarded,
+    may_end,
+    successors,
+    well_typed,
+)
+from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir
+from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language.values import elements
+from ionian.spec.quorums import symmetric
+
+_PROGRESS_EVERY = 0.25
+_LOOK_EVERY = 256
+"""The number of new states between two looks at the memory held."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Node:
+    """A state that was found, its parent, and its position among the parent's successors."""
+
+    state: State
+    parent: _Node | None
+    position: int
+    depth: int
+
+    def path(self) -> tuple[int, ...]:
+        """The number of the initial state, then the position of each step up to this state."""
+        reverse: list[int] = []
+        node: _Node | None = self
+        while node is not None:
+            reverse.append(node.position)
+            node = node.parent
+        return tuple(reversed(reverse))
+
+
+Permutation = Mapping[Sort, Sort]
+
+
+def permute(value: Any, mapping: Permutation) -> Any:
+    """A value or a state, with the elements of unordered sorts replaced as the mapping says."""
+    match value:
+        case Sort():
+            return mapping.get(value, value)
+        case State():
+            return State(
+                tuple(n for n, _ in value.items()),
+                tuple(permute(v, mapping) for _, v in value.items()),
+            )
+        case Map():
+            moved = {permute(k, mapping): permute(v, mapping) for k, v in value.items()}
+            # Keep the order of the keys: a map's hash depends on it.
+            found = Map({k: moved[k] for k, _ in value.items()})
+            found.freeze()
+            return found
+        case frozenset():
+            return frozenset(permute(v, mapping) for v in value)
+        case tuple():
+            return tuple(permute(v, mapping) for v in value)
+        case Seq() | Window():
+            return type(value)(
+                value.index, int(value.after), tuple(permute(e, mapping) for e in value.entries)
+            )
+        case _ if is_dataclass(value) and not isinstance(value, type):
+            return type(value)(*(permute(getattr(value, f.name), mapping) for f in fields(value)))
+        case _:
+            return value
+
+
+def permutations(protocol: Protocol) -> list[Permutation]:
+    """All permutations of the unordered sorts, except the identity.
+
+    Raises IonianError if the protocol is not symmetric under them.
+    """
+    choices: list[list[dict[Sort, Sort]]] = []
+    for name, sort in protocol.sort_names().items():
+        if not issubclass(sort.cls, Sort) or name not in protocol.scope.sizes:
+            continue
+        size = protocol.scope.sizes[name]
+        system = protocol.quorum_systems.get(name)
+        if system is not None and not symmetric(system, size):
+            raise IonianError(
+                f"symmetry: the quorum system of `{name}` tells its members apart; "
+                "check without symmetry, or with majorities"
+            )
+        members = elements(sort.cls, size)
+        choices.append(
+            [dict(zip(members, order, strict=True)) for order in itertools.permutations(members)]
+        )
+    combined = [
+        {k: v for part in parts for k, v in part.items()} for parts in itertools.product(*choices)
+    ]
+    return [mapping for mapping in combined if any(k is not v for k, v in mapping.items())]
+
+
+class Checks:
+    """The properties, witnesses and constraints of one protocol, evaluated on states and steps."""
+
+    def __init__(
+        self,
+        protocol: Protocol,
+        properties: tuple[str, ...] | None,
+        constraints: tuple[str, ...],
+        refinement: str | None = None,
+    ) -> None:
+        def chosen(kind: str) -> list[ir.Property]:
+            return [
+                p for p in protocol.ir.of_kind(kind) if properties is None or p.name in properties
+            ]
+
+        self.protocol = protocol
+        self.typed = properties is None or TYPE_INVARIANT in properties
+        self.invariants, self.action_properties = chosen("invariant"), chosen("action_property")
+        self.witnesses = protocol.ir.of_kind("witness")
+        self.constraints = [p for p in protocol.ir.of_kind("constraint") if p.name in constraints]
+        self.mapping = None if refinement is None else RefinementMapping(protocol, refinement)
+
+    def holds(self, prop: ir.Property, state: State, after: State | None = None) -> bool:
+        """The value of a property.
+
+        Raises SpecError with the place if an expression has no value.
+        """
+        with guarded(self.protocol, f"property `{prop.name}`", state):
+            return self.protocol.holds(prop, state, after)
+
+    def state(self, state: State) -> str:
+        """The first invariant that a state violates; empty if there is none."""
+        if self.typed and not well_typed(self.protocol, state):
+            return TYPE_INVARIANT
+        return next((p.name for p in self.invariants if not self.holds(p, state)), "")
+
+    def step(self, state: State, after: State) -> str:
+        """The first action property that a step violates; empty if there is none."""
+        found = next(
+            (p.name for p in self.action_properties if not self.holds(p, state, after)), ""
+        )
+        if not found and self.mapping is not None and not self.mapping.allows(state, after):
+            return self.mapping.refinement.name
+        return found
+
+    def stutter(self, state: State) -> str:
+        """The first action property that forbids a stutter in a state, or has no value for it."""
+        for prop in self.action_properties:
+            try:
+                if not self.holds(prop, state, state):
+                    return BY_STUTTER + prop.name
+            except SpecError:
+                return BY_STUTTER + prop.name
+        return ""
+
+    def witness(
+        self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
+    ) -> None:
+        """Note the depth of each witness that a state, or the step to `after`, shows.
+
+        Only the least depth of a witness is kept.
+        """
+        for witness in self.witnesses:
+            known = reached[witness.name]
+            if (
+                witness.on_step == (after is not None)
+                and (known is None or depth < known)
+                and self.holds(witness, state, after)
+            ):
+                reached[witness.name] = depth
+
+    def expands(self, state: State) -> bool:
+        """Whether a state satisfies all constraints."""
+        return all(self.holds(p, state) for p in self.constraints)
+
+
+class RefinementMapping:
+    """A refinement mapping under CPython: it decides which steps the abstract protocol allows."""
+
+    def __init__(self, protocol: Protocol, refinement: str) -> None:
+        self.protocol = protocol
+        self.abstract, self.refinement = abstraction(protocol, refinement)
+        self._allowed: dict[State, set[State]] = {}
+
+    def image(self, state: State) -> State:
+        """The abstract state of a concrete one."""
+        with guarded(self.protocol, f"refinement mapping `{self.refinement.name}`", state):
+            return self.protocol.mapped(self.refinement, state)
+
+    def allows_initially(self, state: State) -> bool:
+        """Whether the abstract state is an initial state of the abstract protocol."""
+        return self.image(state) in self._initial
+
+    @cached_property
+    def _initial(self) -> set[State]:
+        with guarded(self.abstract, "init", None):
+            return set(self.abstract.initial_states())
+
+    def allows(self, state: State, after: State) -> bool:
+        """Whether a step is a step of the abstract protocol, or a stutter."""
+        before, then = self.image(state), self.image(after)
+        if before == then:
+            return True
+        if before not in self._allowed:
+            self._allowed[before] = {found for _, found in successors(self.abstract, before)}
+        return then in self._allowed[before]
+
+
+class _Search:
+    """The data of a search that do not depend on its order."""
+
+    def __init__(self, protocol: Protocol, options: Options) -> None:
+        self.protocol, self.options = protocol, options
+        self.checks = Checks(protocol, options.properties, options.constraints, options.refinement)
+        self.images = permutations(protocol) if options.symmetry else []
+        self.reduction = MessageReduction(protocol, options)
+        self.outcome = Outcome(
+            coverage={a.name: ActionCoverage() for a in protocol.ir.actions},
+            witnesses={w.name: None for w in self.checks.witnesses},
+            exact=True,
+        )
+        self.seen: dict[State, int] = {}
+        self.began = self.reported = time.perf_counter()
+        self.memory_limit = memory.limit_of(options.max_memory)
+        self.frontier = 0
+        self.leaves_scope = False
+        """Whether a step of the present state would leave the scope."""
+
+    def known(self, state: State) -> State | None:
+        """The state already seen that equals this one, or None if this one is new.
+
+        With symmetry, a permutation counts as equal.
+        """
+        if state in self.seen:
+            return state
+        images = (permute(state, mapping) for mapping in self.images)
+        return next((image for image in images if image in self.seen), None)
+
+    def roots(self) -> list[_Node]:
+        """Enter the initial (or start) states."""
+        with guarded(self.protocol, "init", None):
+            states = (
+                self.protocol.initial_states()
+                if self.options.start is None
+                else list(self.options.start)
+            )
+        found = []
+        for number, state in enumerate(map(self.reduction.forget, states)):
+            if self.known(state) is None:
+                node = _Node(state, None, number, 0)
+                self.enter(node)
+                found.append(node)
+        return found
+
+    def enter(self, node: _Node) -> None:
+        """Count and check a new state."""
+        outcome = self.outcome
+        self.seen[node.state] = node.depth
+        outcome.distinct_states += 1
+        if node.depth == len(outcome.levels):
+            outcome.levels.append(0)
+        outcome.levels[node.depth] += 1
+        outcome.depth = node.depth
+        if outcome.distinct_states % _LOOK_EVERY == 1:
+            self.limit_memory()
+        self.violated(self.checks.state(node.state), node)
+        if self.reduction.receipts:
+            self.violated(self.checks.stutter(node.state), node)
+        self.checks.witness(outcome.witnesses, node.depth, node.state)
+
+    def violated(self, name: str, node: _Node, *step: int) -> None:
+        """Record a violation if it is the first: in a node's state, or in a step from it."""
+        if name and self.outcome.violation is None:
+            self.outcome.violation = Violation(name, (*node.path(), *step))
+
+    def expanded(self, node: _Node) -> bool:
+        """Whether the depth limit and the constraints allow a state to be expanded."""
+        limit = self.options.max_depth
+        return (limit is None or node.depth < limit) and self.checks.expands(node.state)
+
+    def successors(self, node: _Node) -> Iterator[tuple[_Node, ActionCoverage]]:
+        """Take and check all steps of a state.
+
+        Yields a node for each state after them, with the coverage of its action.
+        """
+        for here, action, after in self.taken(node.state):
+            coverage = self.outcome.coverage[action]
+            coverage.enabled += 1
+            self.outcome.generated_states += 1
+            self.violated(self.checks.step(node.state, after), node, here)
+            self.checks.witness(self.outcome.witnesses, node.depth + 1, node.state, after)
+            yield _Node(after, node, here, node.depth + 1), coverage
+
+    def taken(self, state: State) -> Iterator[tuple[int, str, State]]:
+        """The steps of a state that the search takes: position, action, state after."""
+        enabled = self.enabled(state)
+        if self.reduction.sent:
+            every = [
+                (position, action, self.reduction.forget(after))
+                for position, action, after in enabled
+            ]
+            enabled = iter(
+                next(
+                    ([step] for step in every if only_sends(self.reduction.sent, state, step[2])),
+                    every,
+                )
+            )
+        return enabled
+
+    def enabled(self, state: State) -> Iterator[tuple[int, str, State]]:
+        """All enabled steps of a state: position, action, state after."""
+        position = 0
+        self.leaves_scope = False
+        for step, after in attempts(self.protocol, state):
+            self.outcome.coverage[step.action].evaluated += 1
+            if isinstance(after, State):
+                yield position, step.action, after
+                position += 1
+            elif isinstance(after, LeavesScope):
+                self.leaves_scope = True
+                self.outcome.left_scope.add(step.action)
+
+    def ends(self, node: _Node) -> None:
+        """Count or report a state without steps, unless the spec may end there."""
+        if not self.options.deadlock or may_end(self.protocol, node.state):
+            return
+        if self.leaves_scope and not is_deadlock(self.protocol, node.state):
+            self.outcome.scope_ends += 1
+        else:
+            self.violated(DEADLOCK, node)
+
+    def limit_memory(self) -> None:
+        """Stop the search if this process holds more memory than it may."""
+        self.outcome.memory = max(self.outcome.memory, memory.held())
+        memory.end_above(self.memory_limit, self.outcome.memory)
+
+    def tell(self, depth: int) -> None:
+        """Report progress from time to time."""
+        now = time.perf_counter()
+        self.outcome.seconds = now - self.began
+        end_after(self.options.max_time, self.outcome.seconds)
+        if self.options.progress is None or now - self.reported < _PROGRESS_EVERY:
+            return
+        self.reported = now
+        busiest = max(self.outcome.coverage.items(), key=lambda item: item[1].new)[0]
+        out = self.outcome
+        expected = estimate(out.levels[:-1], self.options.max_depth)
+        self.options.progress(
+            Progress(
+                depth,
+                out.distinct_states,
+                out.generated_states,
+                out.seconds,
+                out.memory,
+                self.frontier,
+                busiest,
+                expected,
+            )
+        )
+
+    def run(self) -> Outcome:
+        """Run the search. However it ends, the result has all figures so far."""
+        with ending_in_order(self.outcome):
+            self.breadth_first()
+        if self.options.audit:
+            self.outcome.sample = self.sample()
+        self.outcome.seconds = time.perf_counter() - self.began
+        return self.outcome
+
+    def sample(self) -> list[State]:
+        """Some of the states before the limit of the depth, for the audit of the reductions."""
+        states = [state for state, depth in self.seen.items() if depth != self.options.max_depth]
+        sample = Sample[State]()
+        sample.offer(len(states), states.__getitem__)
+        return list(sample)
+
+    def breadth_first(self) -> None:
+        """Explore level by level. A level with a violation is finished first."""
+        level = self.roots()
+        while level and self.outcome.violation is None:
+            following: list[_Node] = []
+            for node in level:
+                self.frontier = len(level) + len(following)
+                self.tell(node.depth)
+                if not self.expanded(node):
+                    continue
+                before = self.outcome.generated_states
+                for after, coverage in self.successors(node):
+                    if self.known(after.state) is None:
+                        coverage.new += 1
+                        self.enter(after)
+                        following.append(after)
+                if self.outcome.generated_states == before:
+                    self.ends(node)
+            level = following
+
+
+def explore(protocol: Protocol, options: Options) -> Outcome:
+    """Breadth-first search in the order that `explore/common/contract.py` states."""
+    search = _Search(protocol, options)
+    return search.run()
+
+
+def explore_for(protocol: Protocol, options: Options, state: State) -> tuple[Outcome, bool]:
+    """The same search, and whether it visited a state (or, with symmetry, a permutation of it)."""
+    search = _Search(protocol, options)
+    return search.run(), search.known(state) is not None

@@ -1,0 +1,291 @@
+"""Writes the source of a program from a protocol and its layout: actions, properties, kernel."""
+
+from __future__ import annotations
+
+import inspect
+from types import ModuleType
+
+from ionian.model_check.explore.common.contract import BY_STUTTER, NotCompilable, Options
+from ionian.model_check.explore.common.temporal import temporal
+from ionian.model_check.explore.native.compiling import kernel, orders, runtime
+from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define, write_actions
+from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.native.generating.refinement import write_refinement
+from ionian.model_check.explore.native.generating.symmetry import print_function
+from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
+from ionian.model_check.explore.search.program import search_kernel, walk_kernel, wide_kernel
+from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
+from ionian.model_check.explore.search.program.doubtful_ends import MARK_DOUBTFUL_END
+from ionian.model_check.liveness import cycles
+from ionian.model_check.shared.running.edge import guard_follows_store
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
+
+
+class Program:
+    """The generated program of a protocol at a scope.
+
+    Attributes:
+        source: The text of the program.
+        states: The invariants and state witnesses, in the order of their numbers in the program.
+        steps: The action properties and step witnesses, in the order of their numbers in the
+            program.
+        places: The places of expressions that may have no value.
+        wide: Whether fingerprints have 96 bits.
+        reduction: The sets of messages that partial-order reduction uses, and their receipts
+            (`model_check/explore/prepare/reduction/messages.py`).
+    """
+
+    loops: tuple[ModuleType, ...] = (kernel, search_kernel, walk_kernel)
+    """These modules call generated functions, so the program repeats their text. Only what a search
+    calls is compiled.
+    """
+
+    def __init__(
+        self, layout: Layout, options: Options, wide: bool = False, fairness: Fairness | None = None
+    ) -> None:
+        self.reduction = MessageReduction(layout.protocol, options)
+        self.wide, self.graph, self.refined = (
+            wide,
+            fairness is not None,
+            options.refinement is not None,
+        )
+        self.layout, self.protocol = layout, layout.protocol
+        if len(self.protocol.ir.actions) > kernel.MOST_ACTIONS:
+            raise NotCompilable(
+                f"{self.protocol.ir.name} has more than {kernel.MOST_ACTIONS} actions, "
+                "the most for the native engine"
+            )
+        self.writer = Writer(layout)
+        self.options = options
+        spec = self.protocol.ir
+        self.doubtful = {a.name for a in spec.actions if guard_follows_store(spec, a)}
+        """The actions that may leave the scope although a later guard forbids them."""
+        of_kind = self.protocol.ir.of_kind
+        self.invariants, self.action_properties = of_kind("invariant"), of_kind("action_property")
+        self.witnesses = of_kind("witness")
+        # Constraints take time to compile, and most searches name none.
+        self.constraints = of_kind("constraint") if options.constraints else ()
+        self._actions(fairness)
+        self.step_names = [p.name for p in self.action_properties]
+        if options.refinement is not None:
+            abstract, mapping = abstraction(self.protocol, options.refinement)
+            write_refinement(self.writer, Layout(abstract, coded=layout.coded), mapping)
+            self.step_names.append(mapping.name)
+        self._predicates()
+        self._check_state()
+        self._check_step()
+        self._note_end()
+        self._only_sends()
+        self._expandable()
+        if fairness is not None:
+            self._truth()
+        self._reductions(options.symmetry)
+        self.places = self.writer.places
+        self.source = self._text()
+
+    @property
+    def fates(self) -> list[int]:
+        """The tables of dead messages for the rules in force.
+
+        They are the words of `notes` after the masks.
+        """
+        return tables(self.layout, self.reduction.receipts)
+
+    @property
+    def state_names(self) -> list[str]:
+        """The names of the state properties, by number."""
+        stutters = (BY_STUTTER + p.name for p in self._on_a_stutter)
+        return [TYPE_INVARIANT, *(p.name for p in self.invariants), *stutters]
+
+    @property
+    def _on_a_stutter(self) -> tuple[ir.Property, ...]:
+        """The action properties that each state must satisfy, for the receipts of dead messages."""
+        return self.action_properties if self.reduction.receipts else ()
+
+    def _actions(self, fairness: Fairness | None) -> None:
+        write_actions(self.writer, "", fairness)
+
+    def _reductions(self, symmetry: bool) -> None:
+        """Write the functions that drop dead messages, and those that tell states apart."""
+        write_forgetting(self.writer, self.reduction.receipts)
+        print_function(self.writer, symmetry, self.wide)
+
+    def _text(self) -> str:
+        steps = bool(self.step_names) or any(w.on_step for w in self.witnesses)
+        tables = [
+            f"{name} = np.array({values}, np.int64)" for name, values in self.writer.tables.items()
+        ]
+        parts = [
+            f'"""{self.protocol.ir.name}({self.protocol.scope!r}), compiled; '
+            'rules, properties and constraints are chosen as it runs."""',
+            "from __future__ import annotations\n\nimport numpy as np",
+            "\n".join(
+                f"from {module.__name__} import *"
+                for module in dict.fromkeys(
+                    (runtime, orders, cycles, wide_kernel, kernel, search_kernel, *self.loops)
+                )
+            ),
+            f"FIXED_WORDS = {self.layout.fixed_words}\nSTEP_PROPERTIES = {int(steps)}\n"
+            f"EAGER = {int(bool(self.reduction.sent))}\nWIDE = {int(self.wide)}",
+            f"GRAPH = {int(self.graph)}\nTAILS = {int(bool(self.layout.tagged))}",
+            "\n".join(tables),
+            "\n".join(self.writer.lines),
+            *map(_functions, self.loops),
+        ]
+        return "\n\n".join(parts) + "\n"
+
+    # --- properties
+
+    def _check_state(self) -> None:
+        write_type_invariant(self.writer)
+        define(self.writer, "check_state(S, o, n, notes, seen)")
+        self._check(["well_typed(S, o, n)", *map(_call, self.invariants)], on_step=False)
+        chosen = self.options.properties
+        for i, p in enumerate(self._on_a_stutter):
+            wanted = switch("WANTED_STEPS", i, chosen is None or p.name in chosen)
+            holds = f"{p.kind}_{p.name}(S, o, n, S, o, n, notes)"
+            self.writer.when(f"{wanted} and not {holds}", f"return {1 + len(self.invariants) + i}")
+        self.writer.line("return NONE")
+
+    def _check_step(self) -> None:
+        define(self.writer, "check_step(S, o, n, C, c, m, notes, seen)")
+        self._check([*map(_call, self.action_properties)], on_step=True)
+        if self.refined:
+            self.writer.when(
+                "not allowed_by_mapping(S, o, n, C, c, m, notes)",
+                f"return {len(self.action_properties)}",
+            )
+        self.writer.line("return NONE")
+
+    def _check(self, tests: list[str], on_step: bool) -> None:
+        """Note the witnesses of a state or of a step.
+
+        Then return the number of the first test that is wanted and fails.
+        """
+        for i, witness in enumerate(self.witnesses):
+            if witness.on_step == on_step:
+                self.writer.when(f"seen[{i}] == 0 and {_call(witness)}", f"seen[{i}] = 1")
+        mask = "WANTED_STEPS" if on_step else "WANTED_STATES"
+        names = self.step_names if on_step else self.state_names
+        chosen = self.options.properties
+        for i, test in enumerate(tests):
+            wanted = switch(mask, i, chosen is None or names[i] in chosen)
+            self.writer.when(f"{wanted} and not {test}", f"return {i}")
+
+    def _note_end(self) -> None:
+        """Write `note_end`, which handles a state without steps.
+
+        Unless the spec may end there, the state counts as an end of the scope, or is noted as a
+        deadlock.
+        """
+        define(self.writer, "note_end(S, o, n, p, notes, EV)")
+        meant = map(_call, self.protocol.ir.of_kind("may_end"))
+        actions = self.protocol.ir.actions
+        left = {
+            a.name: f"EV[{len(actions) + i}] == p + 1"
+            for i, a in enumerate(actions)
+            if ir.may_leave_scope(a)
+        }
+        self.writer.when(
+            f"{' or '.join([f'notes[{kernel.WANTED_STATES}] & {1 << SWITCHES} == 0', *meant])}",
+            "return",
+        )
+        self.writer.line(f"if {' or '.join(left.values()) or 'False'}:")
+        self.writer.line(f"    EV[{2 * len(actions)}] += 1")
+        if self.doubtful:
+            sure = " or ".join(test for name, test in left.items() if name not in self.doubtful)
+            self.writer.line(f"    if not ({sure or 'False'}):")
+            self.writer.line(f"        {MARK_DOUBTFUL_END}")
+        self.writer.line(f"elif EV[{2 * len(actions) + 1}] == 0:")
+        self.writer.line(f"    EV[{2 * len(actions) + 1}] = p + 1")
+
+    def _truth(self) -> None:
+        """Write `truth_of`, which fills a state's row of `Graph.truth` from `truth[at]` on."""
+        define(self.writer, "truth_of(S, o, n, notes, truth, at)")
+        check_ranges(self.layout, temporal(self.protocol))
+        translator = Translator(self.writer, BEFORE)
+        for p in temporal(self.protocol):
+            with translator.over(p.parameters):
+                if p.premise is not None:
+                    self.writer.line(f"truth[at] = 2 * {translator.code(p.premise)}")
+                self.writer.line(f"truth[at] |= {translator.code(p.body)}")
+                self.writer.line("at += 1")
+        self.writer.line("return at")
+
+    def _only_sends(self) -> None:
+        """Write `only_sends`: whether two states agree in all variables except sets of messages."""
+        define(self.writer, "only_sends(S, o, n, C, c, m)")
+        for word, mask in sorted(
+            self.layout.cover(self.layout.slots.keys() - self.reduction.sent).items()
+        ):
+            self.writer.when(f"(S[o + {word}] ^ C[c + {word}]) & {mask} != 0", "return False")
+        fixed, tags = (
+            self.layout.fixed_words,
+            sum(
+                1 << slot.tag
+                for slot in self.layout.tagged
+                if slot.variable.name in self.reduction.sent
+            ),
+        )
+        self.writer.line(
+            f"return same_but(S, o + {fixed}, o + {fixed} + n, C, c + {fixed}, "
+            f"c + {fixed} + m, {tags})"
+        )
+
+    def _expandable(self) -> None:
+        define(self.writer, "expandable(S, o, n, notes)")
+        for i, p in enumerate(self.constraints):
+            wanted = switch(kernel.WANTED_CONSTRAINTS, i, p.name in self.options.constraints)
+            self.writer.when(f"{wanted} and not {_call(p)}", "return False")
+        self.writer.line("return True")
+
+    def _predicates(self) -> None:
+        """Write a function for each property that the search may evaluate."""
+        for p in (
+            *self.invariants,
+            *self.action_properties,
+            *self.witnesses,
+            *self.constraints,
+            *self.protocol.ir.of_kind("may_end"),
+        ):
+            check_ranges(self.layout, [p])
+            define(self.writer, _call(p))
+            self.writer.line(f"return {Translator(self.writer, BEFORE, NEXT).value(p.body)}")
+
+
+def write_type_invariant(writer: Writer) -> None:
+    """Check that every code lies within its type's range.
+
+    The bits of a code can hold larger numbers.
+    """
+    define(writer, "well_typed(S, o, n)")
+    for slot in writer.layout.slots.values():
+        if slot.form != "fields" or isinstance(slot.variable.value_type, SetType):
+            continue
+        greatest = writer.layout.greatest(slot.variable.value_type)
+        if greatest == (1 << slot.width) - 1:
+            continue
+        for i in range(slot.count):
+            word, shift = writer.layout.position(slot, i)
+            writer.when(
+                f"(S[o + {word}] >> {shift}) & {(1 << slot.width) - 1} > {greatest}",
+                "return False",
+            )
+    writer.line("return True")
+
+
+def _call(p: ir.Property) -> str:
+    """The call of a property's function, which is also its head."""
+    return f"{p.kind}_{p.name}(S, o, n, {'C, c, m, ' * p.on_step}notes)"
+
+
+def _functions(module: ModuleType) -> str:
+    """The text of a module from its first function on."""
+    text = inspect.getsource(module)
+    return text[text.index("\ndef ") :]

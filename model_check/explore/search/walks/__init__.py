@@ -1,0 +1,1 @@
+"""Random walks in compiled code."""

@@ -1,0 +1,90 @@
+"""The reachable states and their steps as compact arrays, and how the interpreter makes them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+import numpy as np
+import numpy.typing as npt
+
+from ionian.model_check.explore.common.temporal import temporal
+from ionian.model_check.liveness import cycles
+from ionian.model_check.shared.running.endless import instances
+from ionian.model_check.shared.running.evaluation import attempts
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import Protocol, State
+from ionian.spec.language.errors import LeavesScope
+
+Numbers = npt.NDArray[np.signedinteger[Any]]
+
+
+@dataclass(frozen=True)
+class Graph:
+    """The states are numbered in breadth-first order. Both engines make the same graph.
+
+    Attributes:
+        starts: The number of initial states, which come first.
+        sources: The state that each step leaves, in ascending order. Steps that change nothing are
+            left out.
+        targets: The state that it leads to.
+        labels: Its label (`Fairness.of`), or -1.
+        limits: Pairs of a state and a label whose step would leave the scope there.
+        truth: A row for each state, a column for each instance of a temporal property: 1 if the
+            predicate is true, plus 2 if the premise is.
+        is_state: Whether the state with this number is this one.
+        code: The module that has the functions of `cycles.py`, perhaps compiled.
+    """
+
+    starts: int
+    sources: Numbers
+    targets: Numbers
+    labels: Numbers
+    limits: Numbers
+    truth: npt.NDArray[np.uint8]
+    is_state: Callable[[int, State], bool]
+    code: Any = field(default=cycles, repr=False)
+
+    @property
+    def size(self) -> int:
+        """The number of states."""
+        return len(self.truth)
+
+
+def interpreted_graph(
+    protocol: Protocol, fairness: Fairness, limit_time: Callable[[], None] = lambda: None
+) -> Graph:
+    """The graph, made by CPython."""
+    numbers: dict[State, int] = {}
+    for state in protocol.initial_states():
+        numbers.setdefault(state, len(numbers))
+    states, starts = list(numbers), len(numbers)
+    edges: list[tuple[int, int, int]] = []
+    limits: set[tuple[int, int]] = set()
+    # The list grows while it is read.
+    for source, state in enumerate(states):
+        limit_time()
+        for step, then in attempts(protocol, state):
+            if isinstance(then, State) and then != state:
+                if then not in numbers:
+                    numbers[then] = len(states)
+                    states.append(then)
+                edges.append((source, numbers[then], fairness.of(step)))
+            elif isinstance(then, LeavesScope) and fairness.of(step) >= 0:
+                limits.add((source, fairness.of(step)))
+    sources, targets, labels = np.array(edges, np.int64).reshape(-1, 3).T
+    columns = instances(protocol, *temporal(protocol))
+    truth = np.array(
+        [[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states],
+        np.uint8,
+    )
+    return Graph(
+        starts,
+        sources,
+        targets,
+        labels,
+        np.array(sorted(limits), np.int64).reshape(-1, 2),
+        truth,
+        lambda i, s: states[i] == s,
+    )

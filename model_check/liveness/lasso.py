@@ -1,0 +1,74 @@
+"""Turns a lasso of the graph into a trace.
+
+CPython takes the steps, and checks that the loop is fair.
+"""
+
+from __future__ import annotations
+
+from ionian.model_check.liveness.graph import Graph
+from ionian.model_check.liveness.search import Path
+from ionian.model_check.shared.running.evaluation import attempts, successors
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language.errors import LeavesScope
+
+
+def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:
+    """The trace of a fair lasso."""
+    trace = taken(protocol, fairness, graph, path)
+    if missed := unfair(protocol, fairness, trace):
+        raise EngineError(
+            f"internal error: the engine's lasso is not fair to {', '.join(missed)}; "
+            "please report it with the command"
+        )
+    return trace
+
+
+def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:
+    """The trace of a lasso. CPython takes the steps."""
+    initial = state = next(s for s in protocol.initial_states() if graph.is_state(path.start, s))
+    steps: list[tuple[Step, State]] = []
+    for edge in path.steps:
+        target, label = int(graph.targets[edge]), int(graph.labels[edge])
+        found = next(
+            (
+                (s, a)
+                for s, a in successors(protocol, state)
+                if a != state and fairness.of(s) == label and graph.is_state(target, a)
+            ),
+            None,
+        )
+        if found is None:
+            raise EngineError(
+                f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; "
+                "please report it with the command"
+            )
+        steps.append(found)
+        state = found[1]
+    return Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
+
+
+def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:
+    """The fairness conditions that a lasso does not meet."""
+    assert trace.loop is not None
+    taken = {number for step, _ in trace.steps[trace.loop :] for number in fairness.met_by(step)}
+    possible = []
+    for state in trace.states[trace.loop :]:
+        moving = (
+            step
+            for step, after in attempts(protocol, state)
+            if isinstance(after, LeavesScope) or (isinstance(after, State) and after != state)
+        )
+        possible.append({number for step in moving for number in fairness.met_by(step)})
+    found = []
+    for number, name in enumerate(fairness.names):
+        here = [number in those for those in possible]
+        if (
+            number not in fairness.ignored
+            and number not in taken
+            and (any(here) if fairness.strong[number] else all(here))
+        ):
+            found.append(name)
+    return found

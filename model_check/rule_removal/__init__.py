@@ -1,0 +1,1 @@
+"""`break`: removes one safety rule at a time."""

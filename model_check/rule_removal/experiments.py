@@ -1,0 +1,241 @@
+"""Removes each safety rule in turn, to find which property then fails, and after how many steps.
+
+For a shipped spec, `spec/rules/` names a search for each rule. CPython replays each violation step
+by step.
+
+The length is the shortest at this scope or, with constraints, the shortest within them. Covering
+visits far fewer states and needs no constraints, but its counterexamples may be longer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any
+
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
+from ionian.model_check.rule_removal.distinct_values import with_distinct_values
+from ionian.model_check.rule_removal.fewer_actions import with_actions, without_needless_steps
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation
+from ionian.spec.language import IonianError, Protocol, Rung, Scope, State, ir
+from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.switches import switches_for
+from ionian.spec.language.values import rule_id
+from ionian.spec.rules import BY_SPEC, Search, is_shipped
+
+
+@dataclass(frozen=True)
+class Experiment:
+    """A rule to remove, and the scope of the search. `quorums` replace majorities.
+
+    `properties` limits the check if removing the rule violates a less important property first.
+    """
+
+    rule: str
+    scope: Scope
+    constraints: tuple[str, ...] = ()
+    properties: tuple[str, ...] | None = None
+    quorums: Mapping[str, QuorumSystem] | None = None
+    cover: bool = False
+    actions: tuple[str, ...] = ()
+    """The only actions that the search takes; empty for all."""
+    boxes: bool = False
+    """Whether a search with covering keeps boxes, where it can."""
+
+
+@dataclass(frozen=True)
+class RemovalResult:
+    """The result of an experiment. `rule` is written as in the spec."""
+
+    rule: str
+    experiment: Experiment
+    result: Result
+    with_the_rule: Result | None = None
+    """The counterexample's steps with the rule in force, if they still violate the property."""
+
+    @property
+    def length(self) -> int:
+        """The number of steps of the counterexample; 0 if there is none."""
+        return len(self.result.trace.steps) if self.result.trace is not None else 0
+
+    @property
+    def seconds(self) -> float:
+        """The seconds for compiling and exploring."""
+        return self.result.compile_seconds + self.result.seconds
+
+    def to_json(self) -> dict[str, Any]:
+        """The row as JSON values."""
+        figures = {
+            name: getattr(self.result, name)
+            for name in ("verdict", "distinct_states", "boxes", "trace", "caveats")
+        }
+        asked = {
+            "rule": self.rule,
+            "scope": dict(self.experiment.scope.sizes),
+            "constraints": self.experiment.constraints,
+        }
+        asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
+        shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
+        return {
+            **as_json({**asked, **figures, "trace_scope": shown}),
+            "property": self.result.property or None,
+            "length": self.length,
+            "seconds": self.seconds,
+        }
+
+
+def _experiment(rule: str, search: Search) -> Experiment:
+    return Experiment(
+        rule,
+        search.scope,
+        search.constraints,
+        search.properties,
+        search.quorums,
+        search.cover,
+        search.actions,
+    )
+
+
+EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
+    spec: tuple(_experiment(rule.name, rule.breaks_at) for rule in rules if rule.breaks_at)
+    for spec, rules in BY_SPEC.items()
+}
+"""For each shipped spec: the searches that its rules' records name."""
+
+
+def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
+    """The experiments of a shipped protocol.
+
+    For other protocols: each rule, at its rung or the default scope. Raises IonianError if there
+    are no rules.
+    """
+    if is_shipped(protocol):
+        return EXPERIMENTS[protocol.__name__]
+    if not protocol.ir.rules:
+        raise IonianError(
+            f"{protocol.ir.name} has no named rules to remove; name a guard: "
+            'require(condition, rule="...")'
+        )
+    scope = protocol.default_scope
+    if scope is None:
+        raise IonianError(
+            f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)"
+        )
+    ladder = Ladder.of(protocol)
+    found = []
+    for rule, name in protocol.ir.rules:
+        rung = ladder.showing([rule]) or Rung(
+            scope.replace(**switches_for(protocol.ir, rule, scope))
+        )
+        cover = is_eager_by_default(protocol(rung.scope)) and not rung.unreduced
+        found.append(Experiment(name, rung.scope, cover=cover))
+    return tuple(found)
+
+
+def with_covering(protocol: type[Protocol], experiment: Experiment, cover: bool) -> Experiment:
+    """The experiment with or without covering.
+
+    With it, a rule that the ladder shows needs no constraints.
+    """
+    rung = Ladder.of(protocol).showing([rule_id(experiment.rule)])
+    if cover and rung is not None and rung.scope == experiment.scope:
+        return replace(experiment, cover=True, constraints=())
+    return replace(experiment, cover=cover)
+
+
+def run_experiment(
+    protocol: type[Protocol],
+    experiment: Experiment,
+    workers: int = 1,
+    progress: Callable[[Progress], None] | None = None,
+    engine: str = "native",
+) -> RemovalResult:
+    """Search the protocol without the rule, breadth-first.
+
+    Symmetry is used if the quorums allow it.
+
+    The scopes have few values, which keeps the searches small. The counterexample has a new value
+    for each free choice.
+    """
+    # "quorums intersect" is an assumption, and only the quorum system takes it away.
+    is_assumption = experiment.quorums and rule_id(experiment.rule) not in dict(protocol.ir.rules)
+    removed = () if is_assumption else (experiment.rule,)
+    broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
+    searched = with_actions(broken, experiment.actions) if experiment.actions else broken
+    result = search_all(searched, experiment, workers, progress, engine)
+    result.bounds = replace(result.bounds, actions=experiment.actions)
+    if experiment.actions and result.trace is not None:
+        result.origin = Origin.of(broken)
+        result.trace, result.explanation = confirm(
+            broken, result.property, without_needless_steps(broken, result.trace)
+        )
+    with_the_rule = _with_the_rule(protocol(experiment.scope), result)
+    if result.trace is not None and result.explanation is not None and result.trace.loop is None:
+        result.trace, result.explanation = with_distinct_values(
+            broken, result.trace, result.explanation
+        )
+    written = dict(protocol.ir.rules).get(rule_id(experiment.rule), experiment.rule)
+    return RemovalResult(written, experiment, result, with_the_rule)
+
+
+def search_all(
+    protocol: Protocol,
+    experiment: Experiment,
+    workers: int,
+    progress: Callable[[Progress], None] | None,
+    engine: str,
+    max_time: float | None = None,
+) -> Result:
+    """Search a protocol within the bounds of an experiment: for safety, then for liveness."""
+    search = partial(
+        check, protocol, engine=engine, workers=workers, progress=progress, max_time=max_time
+    )
+    safety = experiment.properties or properties_of(protocol)
+    result = search(
+        symmetry=not experiment.quorums,
+        cover=experiment.cover,
+        boxes=experiment.cover and experiment.boxes,
+        constraints=experiment.constraints,
+        properties=safety,
+    )
+    if result and (
+        temporal := tuple(p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL)
+    ):
+        # The rule may serve liveness, which needs a search without symmetry.
+        return search(constraints=experiment.constraints, properties=temporal)
+    return result
+
+
+def _with_the_rule(intact: Protocol, result: Result) -> Result | None:
+    """The result for the protocol with all rules, if the same steps violate the property there."""
+    found = result.trace
+    if (
+        found is None
+        or found.loop is not None
+        or found.initial not in intact.initial_states(any_history=True)
+    ):
+        return None
+    trace = Trace(Origin.of(intact), found.initial)
+    for step, _ in found.steps:
+        state = trace.states[-1]
+        is_offered = step in intact.choices(intact.ir.action(step.action), state)
+        after = outcome(intact, state, step) if is_offered else None
+        if not isinstance(after, State):
+            return None
+        trace = replace(trace, steps=(*trace.steps, (step, after)))
+    explanation = violation(intact, found.violates, trace)
+    if explanation is None:
+        return None
+    return replace(
+        result,
+        origin=trace.origin,
+        trace=replace(trace, violates=found.violates),
+        explanation=explanation,
+    )

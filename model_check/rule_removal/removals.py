@@ -1,0 +1,107 @@
+"""The verdict of `break`: whether each rule of a protocol is necessary.
+
+A violation without a rule shows that the rule is necessary only if the protocol is right with it.
+So each counterexample is replayed with the rule in force. A spec of the user may also be wrong in
+another way, so it is searched with all its rules, for a short time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.rule_removal.experiments import Experiment, RemovalResult, search_all
+from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
+from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.rules import is_shipped
+
+SECONDS_WITH_ALL_RULES = 10.0
+"""For each scope. A search that finds nothing visits all states, and may take hours."""
+
+
+@dataclass
+class Removals(Judged):
+    """The results of some experiments. It `holds` if each of their rules is necessary."""
+
+    protocol: type[Protocol]
+    chosen: list[Experiment]
+    found: list[RemovalResult] = field(default_factory=list)
+    intact: dict[Scope, Result] = field(default_factory=dict)
+    """The searches with all rules."""
+
+    def add(
+        self,
+        removal: RemovalResult,
+        workers: int,
+        engine: str,
+        progress: Callable[[Progress], None],
+    ) -> None:
+        """Note a result. If it is the first violation in its scope, search there with all rules."""
+        self.found.append(removal)
+        experiment = removal.experiment
+        if removal.result.trace is None or removal.with_the_rule is not None:
+            return
+        if not is_shipped(self.protocol) and experiment.scope not in self.intact:
+            intact = self.protocol(experiment.scope)
+            limit = SECONDS_WITH_ALL_RULES
+            self.intact[experiment.scope] = search_all(
+                intact, experiment, workers, progress, engine, limit
+            )
+
+    @property
+    def violated(self) -> Result | None:
+        """A violation of the protocol with all its rules, if one was found."""
+        found = (*(removal.with_the_rule for removal in self.found), *self.intact.values())
+        return next(
+            (result for result in found if result is not None and result.trace is not None), None
+        )
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether Ctrl-C has ended a search."""
+        searches = (*(removal.result for removal in self.found), *self.intact.values())
+        return any(result.stopped == "interrupted" for result in searches)
+
+    @property
+    def verdict(self) -> str:
+        """`violated` if a rule is not necessary, or if the protocol is wrong with all its rules."""
+        if self.violated is not None or any(removal.result for removal in self.found):
+            return "violated"
+        return "inconclusive" if any(c.effect == "not_green" for c in self.caveats) else "holds"
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover."""
+        if self.violated is not None:
+            return ()
+        return (*self._undecided(), *declared_in_vain(self.protocol, self.protocol.ir))
+
+    def _undecided(self) -> Iterator[Caveat]:
+        if untried := len(self.chosen) - len(self.found):
+            yield Caveat(
+                "skipped", f"interrupted: {counted(untried, 'rule')} not tried", effect="not_green"
+            )
+        unknown = (
+            removal.rule for removal in self.found if removal.result.verdict == "inconclusive"
+        )
+        yield from naming("skipped", "not known", unknown, effect="not_green")
+        for scope, result in self.intact.items():
+            if result.stopped:
+                found = f"the spec holds with all rules at {scope} (stopped: {result.stopped})"
+                yield Caveat(
+                    "assumed",
+                    f"assumed: {found}",
+                    effect="not_green" if self.is_interrupted else "note",
+                )
+
+    def to_json(self) -> dict[str, Any]:
+        """The verdict, and a row for each rule."""
+        parts = {"verdict": self.verdict, "rules": self.found, "with_all_rules": self.violated}
+        found: dict[str, Any] = as_json({**parts, "caveats": self.caveats})
+        return found

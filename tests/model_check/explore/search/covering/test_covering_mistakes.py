@@ -1,0 +1,111 @@
+"""Mistakes planted in covering. The audit catches each by itself, in an ordinary run."""
+
+import re
+
+import pytest
+
+from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.prepare.reduction import message_sets
+from ionian.model_check.explore.search.audit.reference import AuditError
+from ionian.model_check.explore.search.covering import shadows, waiting
+from ionian.model_check.explore.search.covering.program import CoveringProgram
+from ionian.model_check.explore.search.covering.search import CoveringSearch
+from ionian.spec.language import Scope
+from ionian.spec.raft import Raft
+from tests.model_check.explore.prepare.reduction.test_dead_messages import whole
+from tests.model_check.explore.search.covering.covering_specs import RECEIPT, letters, mismatch
+
+AUDITED = Options(eager=True, cover=True, symmetry=True, audit=True)
+
+
+def returns(function, value):
+    return rf"(def {function}\(.*\n)", rf"\1    return {value}\n"
+
+
+IN_THE_PROGRAM = {
+    "messages are not compared": returns("within", True),
+    "renamed messages are not compared": returns("within_renamed", True),
+    "messages keep their names": returns("renamed_rank_0", "r"),
+    "every step only sends": returns("same_core", True),
+    "live messages count as dead": (r"dead = ~live0", "dead = ~(live0 & live0 - 1)"),
+    "a sibling stands for all": returns("has_all", True),
+    "a new state retires its whole core": (
+        r"(if shaded\(kept, old\))",
+        r"if True or shaded(kept, old)",
+    ),
+    "a worker overlooks a successor": (
+        r"range\(spans\[i\], ",
+        "range(spans[i], -int(spans[i + 1] > 1) + ",
+    ),
+    "an action is left out": (r"\n    act_1_read\(S.*", ""),
+}
+
+
+@pytest.fixture
+def protocol(load_spec):
+    return load_spec(letters()).Letters()
+
+
+def plant(monkeypatch, pattern, replacement):
+    right = CoveringProgram._text
+
+    def wrong(program):
+        text, places = re.subn(pattern, replacement, right(program))
+        assert places
+        return text
+
+    monkeypatch.setattr(CoveringProgram, "_text", wrong)
+
+
+def caught(protocol):
+    with pytest.raises(AuditError):
+        CoveringSearch(protocol, AUDITED).run()
+
+
+def test_without_a_mistake(protocol):
+    assert not mismatch(protocol, whole(protocol), symmetry=True, audit=True)
+
+
+@pytest.mark.parametrize("name", IN_THE_PROGRAM)
+def test_in_the_program(name, protocol, monkeypatch):
+    plant(monkeypatch, *IN_THE_PROGRAM[name])
+    caught(protocol)
+    if name != "messages keep their names":  # this one drops states whose true cover comes later
+        assert mismatch(protocol, whole(protocol), symmetry=True)
+
+
+def test_a_state_is_never_expanded(protocol, monkeypatch):
+    add = waiting.Waiting.add
+    monkeypatch.setattr(
+        waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent, others[:1])
+    )
+    caught(protocol)
+
+
+def test_an_answer_is_not_awaited(monkeypatch):
+    monkeypatch.setattr(shadows, "ANSWERED", 1000)
+    caught(Raft(Scope(node=2, term=2, index=1, value=1)))
+
+
+def test_an_invariant_is_not_checked(load_spec, monkeypatch):
+    plant(monkeypatch, *returns("invariant_fine", True))
+    found = check(load_spec(letters(invariant="self.now < 2")).Letters(), cover=True)
+    assert found.verdict == "violated"
+    assert "the audit finds that `fine` is false" in found.warnings[0]
+
+
+def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
+    monkeypatch.setattr(message_sets, "other_reads", lambda statements: set())
+    shout = (
+        "\n    @action\n    def shout(self, n: Node) -> None:\n"
+        "        self.letters |= {Letter(self.now, n, True)}\n"
+    )
+    found = check(
+        load_spec(
+            letters(f"not {RECEIPT}", "not any(self.done[n] for n in Node)", shout)
+        ).Letters(),
+        cover=True,
+    )
+    assert found.verdict == "violated"
+    assert "a state with more messages cannot do `read`" in found.warnings[0]
