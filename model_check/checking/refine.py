@@ -15,7 +15,7 @@ from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.common.time_limit import in_time, one_clock
 from ionian.model_check.explore.confirm.caveats import extent
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.switches import switches_off

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.explore.interpreted.cross_check import (
     Claim,
     CrossCheck,
@@ -13,7 +14,6 @@ from ionian.model_check.explore.interpreted.cross_check import (
     cross_check,
     small_scopes,
 )
-from ionian.model_check.explore.search.interpreter import RefinementMapping
 from ionian.model_check.infer.scopes.induction import goals_of
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.shared.process.deadline import TimeIsUpError, check_deadline

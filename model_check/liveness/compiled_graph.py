@@ -14,13 +14,19 @@ from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.breadth_first.explorer import Buffers, Explorer
 from ionian.model_check.explore.search.breadth_first.probe import Probe
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
 from ionian.model_check.explore.search.storing.table import Prints, Words
+from ionian.model_check.liveness import cycles
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, State
+
+
+class _GraphProgram(Program):
+    libraries = (cycles, *Program.libraries)
 
 
 class GraphExplorer(Explorer):
@@ -28,6 +34,8 @@ class GraphExplorer(Explorer):
 
     Safety comes first: what hinders the graph is raised by `graph`, not by `run`.
     """
+
+    program_class = _GraphProgram
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
         if len(fairness.conditions) > kernel.MOST_SUCCESSORS:

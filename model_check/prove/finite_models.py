@@ -21,7 +21,7 @@ from ionian.model_check.bounded.counterexample import (
     explain_failure,
 )
 from ionian.model_check.bounded.refinement import Abstraction
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, Obligation
 from ionian.model_check.prove.third_node import with_third_node

@@ -14,7 +14,7 @@ from ionian.model_check.bounded.counterexample import MASK_LIMIT
 from ionian.model_check.bounded.refinement import Abstraction
 from ionian.model_check.bounded.steps import Encoder, Move
 from ionian.model_check.bounded.values import Mask, Slots, Table, Value
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.finite_models import SLOTS
 from ionian.model_check.prove.obligations import IMPLICATION, Obligation

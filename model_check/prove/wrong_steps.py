@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.obligations import IMPLICATION, Obligation
 from ionian.model_check.prove.record_files import record_of

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ionian.model_check.explore.search.interpreter import Permutation, permute
+from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace

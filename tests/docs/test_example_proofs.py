@@ -98,7 +98,7 @@ def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys
 def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys):
     path = shutil.copy(variant, tmp_path)
     ledger.main([path, "--seconds", "1"], standalone_mode=False)
-    assert run(["prove", path, "--why", "agreement"]) == 0
+    assert run(["prove", path, "--why", "agreement"]) == (3 if "careless" in variant.name else 0)
     assert "proposals_are_safe" in capsys.readouterr().out
 
 

@@ -12,7 +12,7 @@ import z3
 
 from ionian.cli.main import run
 from ionian.model_check.checking.check import check
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.finite_models import SmallClusters
 from ionian.model_check.prove.obligations import INITIATION, Encoding, Obligation
 from ionian.proofs.paxos.proof import PaxosProof

@@ -204,6 +204,10 @@ SPLIT = {
         f"ionian.{_NATIVE}.choice",
     ),
     f"ionian.{_SEARCH}.breadth_first.explorer": (f"ionian.{_NATIVE}.choice",),
+    f"ionian.{_SEARCH}.interpreter": (
+        f"ionian.{_EXPLORE}.interpreted.checks",
+        f"ionian.{_EXPLORE}.interpreted.permutations",
+    ),
     f"{_SYMBOLIC}.shapes": (f"{_SYMBOLIC}.shapes.objects", f"{_SYMBOLIC}.shapes.kinds"),
     f"{_LANGUAGE}.protocol": (
         f"{_LANGUAGE}.decorators",

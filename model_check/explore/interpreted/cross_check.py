@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.common.cost import COSTLY, Costs
-from ionian.model_check.explore.search.interpreter import Checks, RefinementMapping
+from ionian.model_check.explore.interpreted.checks import Checks, RefinementMapping
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.model_check.shared.process.progress import verdict_is_known

@@ -27,6 +27,7 @@ from ionian.model_check.explore.common.contract import (
     Violation,
     ending_in_order,
 )
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.walk_guide import (
     Guide,
     new_guide,
@@ -39,7 +40,6 @@ from ionian.model_check.explore.interpreted.walk_guide import (
     wear,
     weighted_action,
 )
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.shared.running.evaluation import attempts, guarded
 from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope

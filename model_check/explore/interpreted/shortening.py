@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ionian.model_check.explore.search.interpreter import Checks
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import SpecError, State, Step, ir

@@ -19,19 +19,10 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import MutableSequence
-from typing import Protocol
 
+from ionian.model_check.explore.common.numbers import Numbers
 from ionian.spec.language import ir
 from ionian.spec.language.types import SetType
-
-
-class Numbers(Protocol):
-    """A list for the interpreter, which does not wait for NumPy; `Array[Word]` in compiled code."""
-
-    def __getitem__(self, i: int, /) -> int: ...
-
-    def __setitem__(self, i: int, value: int, /) -> None: ...
-
 
 Guide = MutableSequence[int]
 

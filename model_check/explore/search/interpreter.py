@@ -8,16 +8,12 @@ so counterexamples are the shortest.
 
 from __future__ import annotations
 
-import itertools
 import time
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields, is_dataclass
-from functools import cached_property
-from typing import Any
+from collections.abc import Iterator
+from dataclasses import dataclass
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
-    BY_STUTTER,
     ActionCoverage,
     Options,
     Outcome,
@@ -27,23 +23,19 @@ from ionian.model_check.explore.common.contract import (
     ending_in_order,
 )
 from ionian.model_check.explore.common.estimate import estimate
+from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.interpreted.permutations import permutations, permute
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction, only_sends
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.running.evaluation import (
     DEADLOCK,
-    TYPE_INVARIANT,
-    abstraction,
     attempts,
     guarded,
     may_end,
-    successors,
-    well_typed,
 )
-from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, SpecError, State, Window, ir
+from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope
-from ionian.spec.language.values import elements
-from ionian.spec.quorums import symmetric
 
 _PROGRESS_EVERY = 0.25
 _LOOK_EVERY = 256
@@ -67,173 +59,6 @@ class _Node:
             reverse.append(node.position)
             node = node.parent
         return tuple(reversed(reverse))
-
-
-Permutation = Mapping[Sort, Sort]
-
-
-def permute(value: Any, mapping: Permutation) -> Any:
-    """A value or a state, with the elements of unordered sorts replaced as the mapping says."""
-    match value:
-        case Sort():
-            return mapping.get(value, value)
-        case State():
-            return State(
-                tuple(n for n, _ in value.items()),
-                tuple(permute(v, mapping) for _, v in value.items()),
-            )
-        case Map():
-            moved = {permute(k, mapping): permute(v, mapping) for k, v in value.items()}
-            # Keep the order of the keys: a map's hash depends on it.
-            found = Map({k: moved[k] for k, _ in value.items()})
-            found.freeze()
-            return found
-        case frozenset():
-            return frozenset(permute(v, mapping) for v in value)
-        case tuple():
-            return tuple(permute(v, mapping) for v in value)
-        case Seq() | Window():
-            return type(value)(
-                value.index, int(value.after), tuple(permute(e, mapping) for e in value.entries)
-            )
-        case _ if is_dataclass(value) and not isinstance(value, type):
-            return type(value)(*(permute(getattr(value, f.name), mapping) for f in fields(value)))
-        case _:
-            return value
-
-
-def permutations(protocol: Protocol) -> list[Permutation]:
-    """All permutations of the unordered sorts, except the identity.
-
-    Raises IonianError if the protocol is not symmetric under them.
-    """
-    choices: list[list[dict[Sort, Sort]]] = []
-    for name, sort in protocol.sort_names().items():
-        if not issubclass(sort.cls, Sort) or name not in protocol.scope.sizes:
-            continue
-        size = protocol.scope.sizes[name]
-        system = protocol.quorum_systems.get(name)
-        if system is not None and not symmetric(system, size):
-            raise IonianError(
-                f"symmetry: the quorum system of `{name}` tells its members apart; "
-                "check without symmetry, or with majorities"
-            )
-        members = elements(sort.cls, size)
-        choices.append(
-            [dict(zip(members, order, strict=True)) for order in itertools.permutations(members)]
-        )
-    combined = [
-        {k: v for part in parts for k, v in part.items()} for parts in itertools.product(*choices)
-    ]
-    return [mapping for mapping in combined if any(k is not v for k, v in mapping.items())]
-
-
-class Checks:
-    """The properties, witnesses and constraints of one protocol, evaluated on states and steps."""
-
-    def __init__(
-        self,
-        protocol: Protocol,
-        properties: tuple[str, ...] | None,
-        constraints: tuple[str, ...],
-        refinement: str | None = None,
-    ) -> None:
-        def chosen(kind: str) -> list[ir.Property]:
-            return [
-                p for p in protocol.ir.of_kind(kind) if properties is None or p.name in properties
-            ]
-
-        self.protocol = protocol
-        self.typed = properties is None or TYPE_INVARIANT in properties
-        self.invariants, self.action_properties = chosen("invariant"), chosen("action_property")
-        self.witnesses = protocol.ir.of_kind("witness")
-        self.constraints = [p for p in protocol.ir.of_kind("constraint") if p.name in constraints]
-        self.mapping = None if refinement is None else RefinementMapping(protocol, refinement)
-
-    def holds(self, prop: ir.Property, state: State, after: State | None = None) -> bool:
-        """The value of a property.
-
-        Raises SpecError with the place if an expression has no value.
-        """
-        with guarded(self.protocol, f"property `{prop.name}`", state):
-            return self.protocol.holds(prop, state, after)
-
-    def state(self, state: State) -> str:
-        """The first invariant that a state violates; empty if there is none."""
-        if self.typed and not well_typed(self.protocol, state):
-            return TYPE_INVARIANT
-        return next((p.name for p in self.invariants if not self.holds(p, state)), "")
-
-    def step(self, state: State, after: State) -> str:
-        """The first action property that a step violates; empty if there is none."""
-        found = next(
-            (p.name for p in self.action_properties if not self.holds(p, state, after)), ""
-        )
-        if not found and self.mapping is not None and not self.mapping.allows(state, after):
-            return self.mapping.refinement.name
-        return found
-
-    def stutter(self, state: State) -> str:
-        """The first action property that forbids a stutter in a state, or has no value for it."""
-        for prop in self.action_properties:
-            try:
-                if not self.holds(prop, state, state):
-                    return BY_STUTTER + prop.name
-            except SpecError:
-                return BY_STUTTER + prop.name
-        return ""
-
-    def witness(
-        self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
-    ) -> None:
-        """Note the depth of each witness that a state, or the step to `after`, shows.
-
-        Only the least depth of a witness is kept.
-        """
-        for witness in self.witnesses:
-            known = reached[witness.name]
-            if (
-                witness.on_step == (after is not None)
-                and (known is None or depth < known)
-                and self.holds(witness, state, after)
-            ):
-                reached[witness.name] = depth
-
-    def expands(self, state: State) -> bool:
-        """Whether a state satisfies all constraints."""
-        return all(self.holds(p, state) for p in self.constraints)
-
-
-class RefinementMapping:
-    """A refinement mapping under CPython: it decides which steps the abstract protocol allows."""
-
-    def __init__(self, protocol: Protocol, refinement: str) -> None:
-        self.protocol = protocol
-        self.abstract, self.refinement = abstraction(protocol, refinement)
-        self._allowed: dict[State, set[State]] = {}
-
-    def image(self, state: State) -> State:
-        """The abstract state of a concrete one."""
-        with guarded(self.protocol, f"refinement mapping `{self.refinement.name}`", state):
-            return self.protocol.mapped(self.refinement, state)
-
-    def allows_initially(self, state: State) -> bool:
-        """Whether the abstract state is an initial state of the abstract protocol."""
-        return self.image(state) in self._initial
-
-    @cached_property
-    def _initial(self) -> set[State]:
-        with guarded(self.abstract, "init", None):
-            return set(self.abstract.initial_states())
-
-    def allows(self, state: State, after: State) -> bool:
-        """Whether a step is a step of the abstract protocol, or a stutter."""
-        before, then = self.image(state), self.image(after)
-        if before == then:
-            return True
-        if before not in self._allowed:
-            self._allowed[before] = {found for _, found in successors(self.abstract, before)}
-        return then in self._allowed[before]
 
 
 class _Search:

@@ -13,7 +13,7 @@ import z3
 from ionian.model_check.bounded import circuit as sat
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
 from ionian.model_check.bounded.refinement import Abstraction
-from ionian.model_check.explore.search.interpreter import RefinementMapping
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.infer.language.clauses import Clause, Literal, Variable, Witness
 from ionian.model_check.infer.scopes.instance import Instance
 from ionian.model_check.infer.scopes.lanes import Bits

@@ -5,7 +5,8 @@ undefined expressions.
 import pytest
 
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.search.interpreter import explore, permutations, permute
+from ionian.model_check.explore.interpreted.permutations import permutations, permute
+from ionian.model_check.explore.search.interpreter import explore
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, in_scope, successors
 from ionian.model_check.shared.running.trace import replay_path
 from ionian.spec.abstract.consensus import Consensus, Value

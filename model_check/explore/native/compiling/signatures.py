@@ -14,7 +14,7 @@ from typing import NoReturn, Union
 
 import numpy as np
 
-from ionian.model_check.explore.interpreted.walk_guide import Numbers
+from ionian.model_check.explore.common.numbers import Numbers
 from ionian.model_check.explore.native.kernel_types import Array
 
 Signature = tuple[tuple[str, bool], ...]

@@ -15,8 +15,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction, only_sends
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError

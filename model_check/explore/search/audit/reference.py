@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.cost import COSTLY, Costs
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search.audit.sample import Budget
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.shared.running.evaluation import attempts
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Map, Protocol, State, Step

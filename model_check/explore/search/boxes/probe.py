@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 import numpy as np
 
+from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.explore.search.audit.covering import CoveringAudit
 from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED, Budget
@@ -20,7 +21,6 @@ from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import At, Box, Shared, Short
 from ionian.model_check.explore.search.boxes.sweep import Sweep
 from ionian.model_check.explore.search.boxes.worker import EXACT
-from ionian.model_check.explore.search.interpreter import Permutation, permute
 from ionian.spec.language import Sort, State
 
 _WALK = 30

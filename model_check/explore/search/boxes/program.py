@@ -12,6 +12,7 @@ from ionian.model_check.explore.native.generating.actions import (
     define,
 )
 from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.properties import call_of
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
@@ -20,7 +21,7 @@ from ionian.model_check.explore.search.boxes.fates import fate_tables, write_fat
 from ionian.model_check.explore.search.boxes.kernel import answers
 from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
 from ionian.model_check.explore.search.boxes.premise import locality_of
-from ionian.model_check.explore.search.program.codegen import Program, _call
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import ir
 from ionian.spec.language.types import RecordType, SortType
@@ -163,10 +164,10 @@ class BoxProgram(Program):
         for p in self.protocol.ir.safety_properties:
             if chosen is None or p.name in chosen:
                 reach = locality.reach(p.body, negated=False)
-                yield Probed(f"not {_call(p)}", VIOLATION, p.on_step, reach)
+                yield Probed(f"not {call_of(p)}", VIOLATION, p.on_step, reach)
         for p in self.witnesses:
             reach = locality.reach(p.body, negated=True)
-            yield Probed(_call(p), self.witness_flags[p.name], p.on_step, reach)
+            yield Probed(call_of(p), self.witness_flags[p.name], p.on_step, reach)
         for mapping in self.protocol.ir.refinements:
             if mapping.name == self.options.refinement:
                 refused = "not allowed_by_mapping(S, o, n, C, c, m, notes)"

@@ -13,6 +13,7 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.audit.reductions import includes
 from ionian.model_check.explore.search.boxes.kernel import records
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
@@ -27,7 +28,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 )
 from ionian.model_check.explore.search.boxes.scout import Visit, box_behind
 from ionian.model_check.explore.search.boxes.store import Heap, numbers_in
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.shared.running.evaluation import outcome, successors
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import State, Step

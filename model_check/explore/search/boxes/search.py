@@ -19,6 +19,7 @@ from ionian.model_check.explore.common.contract import (
     end_after,
     ending_in_order,
 )
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.audit.reference import AuditError
@@ -37,7 +38,6 @@ from ionian.model_check.explore.search.boxes.scout import Scout, Visit
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.sweep import Sighting, Sweep
 from ionian.model_check.explore.search.boxes.worker import EXACT, Looseness
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol

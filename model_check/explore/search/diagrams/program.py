@@ -11,12 +11,12 @@ from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
 from ionian.model_check.explore.native.generating.actions import define
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer
+from ionian.model_check.explore.native.generating.properties import write_type_invariant
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.search.diagrams.actions import Effects
 from ionian.model_check.explore.search.diagrams.formulas import Formulas
 from ionian.model_check.explore.search.diagrams.kernel import cases, records
 from ionian.model_check.explore.search.diagrams.split import Split
-from ionian.model_check.explore.search.program.codegen import write_type_invariant
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.edge import guard_follows_store
 from ionian.model_check.shared.running.evaluation import DEADLOCK

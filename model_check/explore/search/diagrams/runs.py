@@ -6,12 +6,12 @@ import random
 from functools import partial
 
 from ionian.model_check.explore.common.contract import Violation
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.audit.reference import AuditError
 from ionian.model_check.explore.search.diagrams.kernel.records import Area, Command
 from ionian.model_check.explore.search.diagrams.parcel import States
 from ionian.model_check.explore.search.diagrams.sweep import Source, Sweep
 from ionian.model_check.explore.search.diagrams.task import Heap, Orders
-from ionian.model_check.explore.search.interpreter import Checks
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.spec.language import State
 

@@ -8,10 +8,15 @@ from types import ModuleType
 from ionian.model_check.explore.common.contract import BY_STUTTER, NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
-from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define, write_actions
+from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.properties import (
+    call_of,
+    write_property,
+    write_type_invariant,
+)
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.refinement import write_refinement
 from ionian.model_check.explore.native.generating.symmetry import print_function
@@ -19,12 +24,10 @@ from ionian.model_check.explore.prepare.reduction.messages import MessageReducti
 from ionian.model_check.explore.search.program import search_kernel, walk_kernel, wide_kernel
 from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
 from ionian.model_check.explore.search.program.doubtful_ends import MARK_DOUBTFUL_END
-from ionian.model_check.liveness import cycles
 from ionian.model_check.shared.running.edge import guard_follows_store
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
 
 
 class Program:
@@ -41,6 +44,8 @@ class Program:
             (`model_check/explore/prepare/reduction/messages.py`).
     """
 
+    libraries: tuple[ModuleType, ...] = (runtime, orders, wide_kernel)
+    """The program imports the functions of these modules."""
     loops: tuple[ModuleType, ...] = (kernel, search_kernel, walk_kernel)
     """These modules call generated functions, so the program repeats their text. Only what a search
     calls is compiled.
@@ -127,9 +132,7 @@ class Program:
             "from __future__ import annotations\n\nimport numpy as np",
             "\n".join(
                 f"from {module.__name__} import *"
-                for module in dict.fromkeys(
-                    (runtime, orders, cycles, wide_kernel, kernel, search_kernel, *self.loops)
-                )
+                for module in dict.fromkeys((*self.libraries, kernel, search_kernel, *self.loops))
             ),
             f"FIXED_WORDS = {self.layout.fixed_words}\nSTEP_PROPERTIES = {int(steps)}\n"
             f"EAGER = {int(bool(self.reduction.sent))}\nWIDE = {int(self.wide)}",
@@ -145,7 +148,7 @@ class Program:
     def _check_state(self) -> None:
         write_type_invariant(self.writer)
         define(self.writer, "check_state(S, o, n, notes, seen)")
-        self._check(["well_typed(S, o, n)", *map(_call, self.invariants)], on_step=False)
+        self._check(["well_typed(S, o, n)", *map(call_of, self.invariants)], on_step=False)
         chosen = self.options.properties
         for i, p in enumerate(self._on_a_stutter):
             wanted = switch("WANTED_STEPS", i, chosen is None or p.name in chosen)
@@ -155,7 +158,7 @@ class Program:
 
     def _check_step(self) -> None:
         define(self.writer, "check_step(S, o, n, C, c, m, notes, seen)")
-        self._check([*map(_call, self.action_properties)], on_step=True)
+        self._check([*map(call_of, self.action_properties)], on_step=True)
         if self.refined:
             self.writer.when(
                 "not allowed_by_mapping(S, o, n, C, c, m, notes)",
@@ -170,7 +173,7 @@ class Program:
         """
         for i, witness in enumerate(self.witnesses):
             if witness.on_step == on_step:
-                self.writer.when(f"seen[{i}] == 0 and {_call(witness)}", f"seen[{i}] = 1")
+                self.writer.when(f"seen[{i}] == 0 and {call_of(witness)}", f"seen[{i}] = 1")
         mask = "WANTED_STEPS" if on_step else "WANTED_STATES"
         names = self.step_names if on_step else self.state_names
         chosen = self.options.properties
@@ -185,7 +188,7 @@ class Program:
         deadlock.
         """
         define(self.writer, "note_end(S, o, n, p, notes, EV)")
-        meant = map(_call, self.protocol.ir.of_kind("may_end"))
+        meant = map(call_of, self.protocol.ir.of_kind("may_end"))
         actions = self.protocol.ir.actions
         left = {
             a.name: f"EV[{len(actions) + i}] == p + 1"
@@ -242,7 +245,7 @@ class Program:
         define(self.writer, "expandable(S, o, n, notes)")
         for i, p in enumerate(self.constraints):
             wanted = switch(kernel.WANTED_CONSTRAINTS, i, p.name in self.options.constraints)
-            self.writer.when(f"{wanted} and not {_call(p)}", "return False")
+            self.writer.when(f"{wanted} and not {call_of(p)}", "return False")
         self.writer.line("return True")
 
     def _predicates(self) -> None:
@@ -254,35 +257,7 @@ class Program:
             *self.constraints,
             *self.protocol.ir.of_kind("may_end"),
         ):
-            check_ranges(self.layout, [p])
-            define(self.writer, _call(p))
-            self.writer.line(f"return {Translator(self.writer, BEFORE, NEXT).value(p.body)}")
-
-
-def write_type_invariant(writer: Writer) -> None:
-    """Check that every code lies within its type's range.
-
-    The bits of a code can hold larger numbers.
-    """
-    define(writer, "well_typed(S, o, n)")
-    for slot in writer.layout.slots.values():
-        if slot.form != "fields" or isinstance(slot.variable.value_type, SetType):
-            continue
-        greatest = writer.layout.greatest(slot.variable.value_type)
-        if greatest == (1 << slot.width) - 1:
-            continue
-        for i in range(slot.count):
-            word, shift = writer.layout.position(slot, i)
-            writer.when(
-                f"(S[o + {word}] >> {shift}) & {(1 << slot.width) - 1} > {greatest}",
-                "return False",
-            )
-    writer.line("return True")
-
-
-def _call(p: ir.Property) -> str:
-    """The call of a property's function, which is also its head."""
-    return f"{p.kind}_{p.name}(S, o, n, {'C, c, m, ' * p.on_step}notes)"
+            write_property(self.writer, p)
 
 
 def _functions(module: ModuleType) -> str:

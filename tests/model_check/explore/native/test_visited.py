@@ -15,8 +15,8 @@ from differential import random_state
 
 from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.interpreted.permutations import permutations, permute
 from ionian.model_check.explore.search import interpreter
-from ionian.model_check.explore.search.interpreter import permutations, permute
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope, State
 

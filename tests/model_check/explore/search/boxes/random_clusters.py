@@ -13,12 +13,13 @@ from collections import Counter
 from pathlib import Path
 
 from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.interpreted.permutations import permutations, permute
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import Box, Short
 from ionian.model_check.explore.search.boxes.pilot import loose_choices
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.worker import EXACT
-from ionian.model_check.explore.search.interpreter import Checks, permutations, permute
 from ionian.model_check.shared.verdicts.verdict import confirm
 from tests.spec_files import load
 
