@@ -9,6 +9,10 @@ from ionian.impl.host.events import Event, Restart
 _NO_TIME = "a host with leases needs the time of each event; call handle(Event(..., now=ticks))"
 
 
+class TimeIsMissing(ValueError):
+    """The node has read its clock in a call that did not come through `Host.handle`."""
+
+
 class EventClock:
     """It shows a time only during an event. So no read is ever judged by an old time."""
 
@@ -33,5 +37,5 @@ class EventClock:
     def __call__(self) -> float:
         """The time in ticks."""
         if not self._running:
-            raise ValueError(_NO_TIME)
+            raise TimeIsMissing(_NO_TIME)
         return self._now

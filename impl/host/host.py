@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from typing import Any, Protocol
+from typing import Any, ClassVar, Protocol
 
 from ionian.impl.host import events
 from ionian.impl.host.clock import EventClock
@@ -71,6 +71,9 @@ class Host(ABC):
     Every event enters by `handle`, which calls the method for its kind and tells the observer.
     While the host is down, `node` is None, and every event except Restart raises HostDown.
 
+    An error of the disk or the state machine takes the host down, as a crash does. So does any
+    error of the node in a tick, a delivery or a write, unless it is a documented refusal.
+
     Args:
         config: The node's configuration.
         random: The node's source of random integers. It continues after a crash.
@@ -88,6 +91,8 @@ class Host(ABC):
     """The data for `finish_write`; None if no write is in progress."""
     clock: EventClock | None
     """None unless the node needs the time of each event."""
+    _refusals: ClassVar[tuple[type[Exception], ...]] = (Exception,)
+    """The errors after which the node is known to be unchanged."""
 
     def __init__(
         self,
@@ -178,11 +183,21 @@ class Host(ABC):
 
     def tick(self) -> None:
         """One unit of the host's own time passes."""
-        self._up().tick()
+        node = self._up()
+        try:
+            node.tick()
+        except BaseException as error:
+            self._fail_unless_refused(error)
+            raise
 
     def receive(self, message: Any) -> None:
         """A message arrives. Raises the node's own MessageError if no correct node sends it."""
-        (self.node or self._up()).step(message)
+        node = self.node or self._up()
+        try:
+            node.step(message)
+        except BaseException as error:
+            self._fail_unless_refused(error)
+            raise
 
     def propose(self, command: bytes) -> None:
         """A client's command arrives. Raises the node's own error if the node rejects it."""
@@ -224,6 +239,15 @@ class Host(ABC):
         self._require_down()
         self._begin()
 
+    def _fail(self) -> None:
+        """Go down after an error that has left the node, the disk or the machine half changed."""
+        if self.node is not None:
+            self.crash()
+
+    def _fail_unless_refused(self, error: BaseException) -> None:
+        if not isinstance(error, self._refusals):
+            self._fail()
+
     def _require_down(self) -> None:
         if self.node is not None:
             raise ValueError(f"n{self.id} is up; crash it first")
@@ -246,10 +270,10 @@ class Host(ABC):
         try:
             if self.disk.unsynced:
                 self.disk.sync()
-        except Exception:
+        except BaseException:
             # Nobody knows what is on the disk now, so the node must promise no more. A second
             # sync could succeed although the first has lost data.
-            self.crash()
+            self._fail()
             raise
         return written
 
@@ -261,6 +285,8 @@ class LogHost(Host):
         super()._begin()
         self.applied_index = 0
         """The index of the last entry that the state machine has applied."""
+        self._is_half_applied = False
+        """Whether an error has left the state machine somewhere beyond `applied_index`."""
         self.proposed_index: int | None = None
         """The index of the last command that the node accepted; None if it forwarded that one."""
 
@@ -282,9 +308,15 @@ class LogHost(Host):
         """Apply a written Ready's commands, answer the reads that waited, and confirm it."""
         if ready.committed is not None:
             machine, completed = self.machine, self.completed
-            for command in ready.committed.commands:
-                if command:  # empty commands belong to the protocol
-                    completed.append((command, machine.apply(command)))
+            try:
+                for command in ready.committed.commands:
+                    if command:  # empty commands belong to the protocol
+                        completed.append((command, machine.apply(command)))
+            except BaseException:
+                # A snapshot of this state would repeat the first commands after a restart.
+                self._is_half_applied = True
+                self._fail()
+                raise
             self.applied_index += len(ready.committed.commands)
         if self._reads or ready.read_states:
             # A follower may learn a read's index before it has the entries up to that index.
@@ -292,6 +324,10 @@ class LogHost(Host):
             applied = self.applied_index
             self.answered += [read.context for read in reads if read.read_index <= applied]
             self._reads = [read for read in reads if read.read_index > applied]
-        self.node.advance()
+        try:
+            self.node.advance()
+        except BaseException as error:
+            self._fail_unless_refused(error)
+            raise
         messages: list[Any] = ready.messages_after_write
         return messages

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from math import inf
 
 from ionian.impl.host import events
-from ionian.impl.host.clock import EventClock
+from ionian.impl.host.clock import EventClock, TimeIsMissing
 from ionian.impl.host.disk import Disk, MemoryDisk
 from ionian.impl.host.host import CommandLog, LogHost, StateMachine
 from ionian.impl.multi_paxos import (
@@ -17,9 +17,11 @@ from ionian.impl.multi_paxos import (
     LeaseVote,
     MemoryStorage,
     Message,
+    MessageError,
     Node,
     Ready,
     Run,
+    UsageError,
 )
 
 
@@ -36,6 +38,7 @@ class MultiPaxosHost(LogHost):
     node: Node | None
     disk: Disk[MemoryStorage, Ready]
     writing: Ready | None
+    _refusals = (MessageError, TimeIsMissing, UsageError)
 
     def __init__(
         self,
@@ -75,23 +78,35 @@ class MultiPaxosHost(LogHost):
             super()._handle_other(event)
 
     def resume(self) -> None:
-        """Duty 8: start again from the disk, with a state machine that has survived the crash."""
+        """Duty 8: start again from the disk, with a state machine that has survived the crash.
+
+        One that has raised an error has not survived. An empty one then applies the whole log.
+        """
         self._require_down()
+        if self._is_half_applied:
+            self._begin()
+            return
         self.node = Node(
             self.config, self._random, self.disk.storage, self.applied_index, self._interval
         )
 
     def begin_write(self) -> list[Message]:
         """Duties 1 to 3, first half."""
-        ready: Ready = (self.node or self._up()).ready()
-        self.writing = ready
-        if (
-            ready.votes
-            or ready.max_bal is not None
-            or ready.commit_index is not None
-            or ready.lease_vote
-        ):
-            self.disk.write(ready)
+        node = self.node or self._up()
+        try:
+            ready: Ready = node.ready()
+            self.writing = ready
+            if (
+                ready.votes
+                or ready.max_bal is not None
+                or ready.commit_index is not None
+                or ready.lease_vote
+            ):
+                self.disk.write(ready)
+        except BaseException as error:
+            # The node has handed these writes out, and would never ask for them again.
+            self._fail_unless_refused(error)
+            raise
         return ready.messages
 
     def must_sync(self) -> bool:

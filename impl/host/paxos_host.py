@@ -17,10 +17,12 @@ from ionian.impl.paxos import (
     Config,
     Learner,
     Message,
+    MessageError,
     Phase,
     Prepare,
     Proposer,
     ProposerState,
+    UsageError,
 )
 from ionian.impl.paxos.machine import Ready
 
@@ -52,6 +54,10 @@ class PaxosNode:
         else:
             self.proposer.step(message)
 
+    def tick(self) -> None:
+        """Only the proposer has timers."""
+        self.proposer.tick()
+
     def has_ready(self) -> bool:
         """Whether a state machine has any work."""
         return self.acceptor.has_ready() or self.proposer.has_ready()
@@ -76,6 +82,7 @@ class PaxosHost(Host):
     node: PaxosNode | None
     disk: Disk[PaxosStorage, Write]
     writing: list[tuple[Acceptor | Proposer, list[Message]]] | None
+    _refusals = (MessageError, UsageError)
 
     def __init__(
         self,
@@ -109,10 +116,6 @@ class PaxosHost(Host):
         """Whether `begin_write` would have anything to do. False during a write."""
         return self.writing is None and super().has_work()
 
-    def tick(self) -> None:
-        """One unit of the host's own time passes."""
-        self._up().proposer.tick()
-
     def receive(self, message: Message) -> None:
         """A message arrives."""
         super().receive(message)
@@ -125,10 +128,10 @@ class PaxosHost(Host):
         is chosen.
         """
         node: PaxosNode = self._up()
-        self._proposed.append(command)
-        self._answer()
         if node.chosen is None and node.proposer.phase is Phase.IDLE:
             node.proposer.propose(command)
+        self._proposed.append(command)  # only now, because a refused command must not be applied
+        self._answer()
 
     def read(self, context: bytes) -> None:
         """A client's read arrives. It is answered once the node knows the chosen command."""
@@ -138,13 +141,18 @@ class PaxosHost(Host):
     def begin_write(self) -> list[Message]:
         """Queue the changed states. No message may leave before they are written (duty 1)."""
         node: PaxosNode = self._up()
-        self.writing = []
-        for machine in (node.acceptor, node.proposer):
-            if machine.has_ready():
-                ready: Ready[AcceptorState] | Ready[ProposerState] = machine.ready()
-                if ready.state is not None:
-                    self.disk.write(ready.state)
-                self.writing.append((machine, ready.messages))
+        self.writing = self.writing or []
+        try:
+            for machine in (node.acceptor, node.proposer):
+                if machine.has_ready():
+                    ready: Ready[AcceptorState] | Ready[ProposerState] = machine.ready()
+                    if ready.state is not None:
+                        self.disk.write(ready.state)
+                    self.writing.append((machine, ready.messages))
+        except BaseException as error:
+            # The node has handed these writes out, and would never ask for them again.
+            self._fail_unless_refused(error)
+            raise
         return []
 
     def finish_write(self) -> list[Message]:
@@ -158,10 +166,14 @@ class PaxosHost(Host):
         """Answer the waiting clients, if the node knows the chosen command."""
         if (chosen := self._up().chosen) is None:
             return
-        if not self._decided:
-            self._decided = True
-            self.completed.append((chosen, self.machine.apply(chosen)))
-        self.completed += [(command, self.machine.apply(command)) for command in self._proposed]
+        commands = self._proposed if self._decided else [chosen, *self._proposed]
+        try:
+            for command in commands:
+                self.completed.append((command, self.machine.apply(command)))
+        except BaseException:
+            self._fail()  # or the next event would apply the first commands again
+            raise
+        self._decided = True
         self.answered += self._reads
         self._proposed, self._reads = [], []
 
