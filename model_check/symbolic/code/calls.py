@@ -32,6 +32,7 @@ from ionian.model_check.symbolic.values.choices import as_int, resolve, truth, t
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import counts
 from ionian.model_check.symbolic.values.groups import Group
+from ionian.model_check.symbolic.values.iterables import for_one_reading
 from ionian.model_check.symbolic.values.lists import (
     Deque,
     Items,
@@ -494,6 +495,13 @@ def with_keywords(model: Callable[..., Any], allowed: Collection[str] = ()) -> C
     return call
 
 
+_READ_ALL = (list, tuple, set, frozenset, sorted)
+
+
+def _reading_once(model: Callable[..., Any]) -> Callable[..., Any]:
+    return lambda *arguments, **named: model(*map(for_one_reading, arguments), **named)
+
+
 def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     """The model of each built-in function, by its id. `callee` models the functions given to it."""
 
@@ -530,6 +538,9 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     found = [
         (plain, with_keywords(with_crowds(plain, model, callee), _KEYWORDS.get(plain, ())))
         for plain, model in found
+    ]
+    found = [
+        (plain, _reading_once(model) if plain in _READ_ALL else model) for plain, model in found
     ]
     found += [
         (super, super),

@@ -4,6 +4,7 @@
   `direct.py` builds their terms. `shares.py`: floats from 0 to below 1.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
   `containers.py` has what they share. `counts.py`: dicts for monitoring.
+- `iterables.py`: arguments that may be any kind of collection.
 - `clusters.py`: any number of nodes. `rows.py`, `crowds.py`: containers with an item for each.
 - `groups.py`: tuples with some of a few ids. `summaries.py`: formulas in the place of code.
 - `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.

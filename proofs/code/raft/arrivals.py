@@ -60,11 +60,16 @@ class Arrival:
     is_from_a_peer: bool = True
 
 
+def reserved_contexts() -> list[bytes]:
+    """The question and the answer about a removal. As from a network, they are new objects."""
+    return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
+
+
 def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
     """Any message of a kind that a peer has sent. `judge.py` claims all this of the sender."""
     given: dict[str, object] = {"sender": sender, "receiver": scene.world.me}
     if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
-        given["context"] = removal.QUESTION
+        given["context"], _ = reserved_contexts()
     m = _any_message(scene, kind, given)
     now.run.assume(_has_usual_numbers(m))
     return _arrival_of(scene, m)

@@ -91,7 +91,7 @@ class Judge:
         if isinstance(m, messages.Proposal):
             self.commands = m.commands if arrival.is_from_a_peer else None
             self.lists.share(m.commands)
-        if isinstance(m, messages.ReadRequest) and m.context is not removal.QUESTION:
+        if isinstance(m, messages.ReadRequest) and m.context != removal.QUESTION:
             reads.arrive(w, m.sender, m.context)
         is_timely = all_of(arrival.in_spec is not None, m.term == w.mine.current_term)
         if isinstance(m, messages.VoteReply) and all_of(is_timely, w.has_role(Role.CANDIDATE)):
@@ -231,7 +231,7 @@ class Judge:
                 "No first voter is told that it was removed.", not m.context.startswith(RESERVED)
             )
             reads.answer(w, m.receiver, m.context, m.read_index)
-        elif isinstance(m, messages.ReadRequest) and m.context is not removal.QUESTION:
+        elif isinstance(m, messages.ReadRequest) and m.context != removal.QUESTION:
             now.run.claim("A node asks for a read when it arrives.", same(m.context, self.context))
         elif isinstance(m, messages.Proposal):
             self._proposal(m)

@@ -234,4 +234,5 @@ def start(scene: Scene) -> None:
     scene.check_shapes()
     boxes = node.outbox, node.outbox_after_write, node.read_states
     now.run.claim("A node starts with empty outboxes.", all_of(*map(is_empty, boxes)))
+    now.run.claim("A node starts without a notice of its removal.", node.removed_index == 0)
     scene.claim_invariant()

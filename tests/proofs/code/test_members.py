@@ -111,6 +111,37 @@ def test_a_wrong_edit_is_refuted(call, module, old, new):
         assert refuted(call)
 
 
+@pytest.mark.slow
+def test_a_notice_has_its_claim_whichever_object_holds_its_context():
+    with edited(Edit("raft.removal", "ANSWER, index)", 'MARK + b"you are none", index + 1)')):
+        assert "told of its removal" in refuted("ReadRequest, not leading")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("call", "old", "new"),
+    [
+        ("ReadReply", "m.context == ANSWER and ", ""),
+        ("ReadReply", "m.read_index, m.term", "m.read_index, node.current_term"),
+        ("out_of_turn", "(index - 1, term)", "(index, term)"),
+    ],
+)
+def test_the_receiver_of_a_notice_has_its_claims(call, old, new):
+    with edited(Edit("raft.removal", old, new)):
+        assert "notice" in refuted(f"{call}, not leading")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "test",
+    ["list(voters) and list(voters)", "list(voters) and not learners"],
+)
+def test_an_iterable_is_also_a_collection(test):
+    first = "membership.change_members("
+    with edited(Edit("raft.core", first, f"if {test}: self.commit_index += 1\n        {first}")):
+        assert "commit index" in refuted("change_members, not leading")
+
+
 @pytest.mark.long
 def test_a_mistake_that_needs_a_long_log_is_open():
     with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):

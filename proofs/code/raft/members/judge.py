@@ -9,11 +9,11 @@ from ionian.impl.raft import Ready, Role, messages, removal
 from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.proving.obligations import Refused
 from ionian.model_check.symbolic.values.choices import one_of, resolve, same
-from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.lists import holds_item, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft import reads
-from ionian.proofs.code.raft.arrivals import Arrival
+from ionian.proofs.code.raft.arrivals import Arrival, reserved_contexts
 from ionian.proofs.code.raft.judge import Judge
 from ionian.proofs.code.raft.members.arbitrary import SceneWithMembers
 from ionian.proofs.code.raft.members.encoding import Flags, are_equal, is_marked, rest_of
@@ -34,11 +34,15 @@ class JudgeOfMembers(Judge):
     """If this call may append a configuration: the voters and learners that it must lead to."""
     _snapshot: bytes | None = None
 
+    def __init__(self, scene: SceneWithMembers) -> None:
+        super().__init__(scene)
+        self._notice = self.w.node.removed_index, self.w.node.removed_term
+
     def before(self, arrival: Arrival) -> None:
         """The reply to a read may also be one about a removal."""
         m = arrival.message
         if type(m) is messages.ReadReply:
-            context = resolve(one_of("reserved context", m.context, *removal.CONTEXTS))
+            context = resolve(one_of("reserved context", m.context, *reserved_contexts()))
             object.__setattr__(m, "context", context)
         super().before(arrival)
 
@@ -76,7 +80,7 @@ class JudgeOfMembers(Judge):
             super()._message(m, waits)
             return
         now.run.claim("A message names its sender.", m.sender == self.w.me)
-        if m.context is removal.ANSWER:
+        if m.context == removal.ANSWER:
             self._removal(m)
         else:
             reads.answer(self.w, m.receiver, m.context, m.read_index)
@@ -90,6 +94,17 @@ class JudgeOfMembers(Judge):
         nodes = encoding.groups(spec_of(self.w).members_at(index)).nodes
         is_member = any_of(*map(all_of, nodes, flags_of(encoding.ids, (m.receiver,))))
         now.run.claim(sentence, not_(is_member))
+
+    def finish(self) -> None:
+        """What the sender has shown of a notice holds only for exactly its index and its term."""
+        super().finish()
+        allowed = [self._notice, (0, 0)]
+        m = self.arrival.message if self.arrival and self.arrival.is_from_a_peer else None
+        if type(m) is messages.ReadReply and m.context == removal.ANSWER:
+            allowed.append((m.read_index, m.term))
+        noted = self.w.node.removed_index, self.w.node.removed_term
+        sentence = "A node takes itself for removed only at the entry that a notice has named."
+        now.run.claim(sentence, holds_item(allowed, noted))
 
     # --- What the state machine gets
 

@@ -10,13 +10,23 @@ from typing import Any, cast
 
 from ionian.impl.raft import ProposalRefused, UsageError
 from ionian.model_check.symbolic.code.restarts import Restart
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject, result
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject
 from ionian.model_check.symbolic.proving.scope import Body
 from ionian.model_check.symbolic.shapes import Among
 from ionian.model_check.symbolic.values.choices import one_of, resolve
+from ionian.model_check.symbolic.values.clusters import LIMIT
+from ionian.model_check.symbolic.values.iterables import any_iterable
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, number
+from ionian.model_check.symbolic.values.terms import (
+    all_of,
+    any_of,
+    flag,
+    implies,
+    ite,
+    not_,
+    number,
+)
 from ionian.proofs.code.raft import obligations, writes
 from ionian.proofs.code.raft.judge import describe
 from ionian.proofs.code.raft.members import contracts
@@ -35,20 +45,30 @@ Call = Callable[[World, JudgeOfMembers], None]
 
 
 def change_members(w: World, judge: JudgeOfMembers) -> None:
-    """The caller names any voters and learners, in any order."""
+    """The caller names any integers as voters and learners, in any kind of collection."""
     ids, before = judge.scene.voters, w.mine.log.last
     count = resolve(one_of("named nodes", *range(len(ids) + 1)))
-    named = tuple(Among(ids).any("named node") for _ in range(count))
+    named = tuple(_any_named_id(ids) for _ in range(count))
     split = resolve(one_of("named voters", *range(count + 1)))
     voters, learners = named[:split], named[split:]
     judge.goal = flags_of(ids, voters), flags_of(ids, learners)
     refusals = ProposalRefused, UsageError
     now.run.show("named", lambda: f"voters {voters}, learners {learners}")
-    given = result(iter, voters), result(iter, learners)  # the node may read them only once
+    given = [any_iterable("voters", voters)]
+    if learners or not flag("omits the learners"):
+        given.append(any_iterable("learners", learners))
     index = resolve(judge.call(w.node.change_members, *given, may_raise=refusals))
     if not isinstance(index, Refused):
+        are_valid = all_of(*[all_of(n > 0, n < LIMIT) for n in named])
+        now.run.claim("`change_members` refuses an invalid id.", are_valid)
         is_right = all_of(index == before + 1, w.node.log.last_index == index)
         now.run.claim("`change_members` returns the index of its entry.", is_right)
+
+
+def _any_named_id(ids: tuple[int, ...]) -> int:
+    invalid = now.run.new("invalid id", int)
+    now.run.define(any_of(invalid <= 0, invalid >= LIMIT))
+    return ite(flag("names an invalid id"), invalid, Among(ids).any("named node"))
 
 
 def ready(w: World, judge: JudgeOfMembers) -> None:
@@ -105,6 +125,15 @@ def _questions(w: World, judge: JudgeOfMembers) -> None:
     is_right = all_of(has_them, quorum == sum(groups.voters) // 2 + 1)
     now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
     now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))
+    stays = all_of(groups.nodes[0], not_(_lacks_its_removal(w)))
+    sentence = "A node in `members` leaves just if its log is behind a notice of its removal."
+    now.run.claim(sentence, is_member == stays)
+
+
+def _lacks_its_removal(w: World) -> bool:
+    log, index, term = w.node.log, w.node.removed_index, w.node.removed_term
+    is_shorter = all_of(log.last_term == term, log.last_index < index)
+    return all_of(index > 0, any_of(log.last_term < term, is_shorter))
 
 
 def start(nodes: int) -> None:
