@@ -10,7 +10,7 @@ import click
 
 from ionian.cli.files import together
 from ionian.cli.protocols import read_trace
-from ionian.model_check.explore.plan import ENGINES
+from ionian.model_check.explore.common.contract import ENGINES
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.shared.running.trace import (
     Origin,

@@ -8,8 +8,7 @@ from pathlib import Path
 import click
 
 from ionian.cli.files import together
-from ionian.model_check.checking.check import FLEETS
-from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.common.contract import FLEETS, Save
 from ionian.spec.language import IonianError
 
 _FOLDER = click.Path(path_type=Path, file_okay=False)

@@ -12,7 +12,7 @@ from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, write_counterexample
 from ionian.cli.output import full_option
 from ionian.cli.protocols import read_trace
-from ionian.model_check.checking.refine import refused_images
+from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.running.trace import Trace, first_wrong_step
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import counted

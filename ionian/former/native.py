@@ -1,7 +1,8 @@
 """The former name of `ionian.model_check.explore.native`. Every search is breadth-first."""
 
-from ionian.model_check.explore.native import choice as native
-from ionian.model_check.explore.native.choice import explore, explore_for
+from ionian.former.searches import explore
+from ionian.model_check.explore.search import program_source
+from ionian.model_check.explore.search.breadth_first.reachability import explore_for
 from ionian.model_check.explore.search.walks.compiled import walk
 from ionian.spec.language import Protocol
 
@@ -15,4 +16,4 @@ def source(
     protocol: Protocol, symmetry: bool = False, search: str = "", eager: bool = False
 ) -> str:
     """The generated program of a search."""
-    return native.source(protocol, symmetry, eager)
+    return program_source.source(protocol, symmetry, eager)

@@ -6,11 +6,11 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-from ionian.model_check.checking.refine import RefinementResult
+from ionian.model_check.explore.choose.entries import ONE_PROCESS
 from ionian.model_check.explore.common.contract import Figures
 from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.explore.plan import ONE_PROCESS
 from ionian.model_check.shared.explaining.lanes import for_ever
 from ionian.model_check.shared.process.progress import announced
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT

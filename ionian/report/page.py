@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from ionian.model_check.checking.refine import refused_images
+from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.explaining.lanes import Diagram, diagram, for_ever
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace

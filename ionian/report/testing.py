@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Collection
+from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.checking.check import check
@@ -35,7 +36,7 @@ def assert_holds(
     __tracebackhide__ = True
     protocol = searchable(spec, scope)
     result = check(protocol, **{"prover": prover, **options})
-    result.asked_scope = None if isinstance(spec, type) else scope
+    result = replace(result, asked_scope=None if isinstance(spec, type) else scope)
     failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
     if not result or missed:

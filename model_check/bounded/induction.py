@@ -349,8 +349,8 @@ class _Attempt:
         )
         if visited or outcome.memory <= limit:
             return outcome, visited
-        from ionian.model_check.explore.native import choice as native  # noqa: PLC0415  # only this search needs the compiler
+        from ionian.model_check.explore.search.breadth_first import reachability  # noqa: PLC0415  # only this search needs the compiler
 
-        return native.explore_for(
+        return reachability.explore_for(
             self.protocol, replace(options, max_memory=before + self.max_memory), state
         )

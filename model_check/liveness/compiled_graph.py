@@ -12,8 +12,8 @@ from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.search.breadth_first.explorer import Buffers, Explorer
-from ionian.model_check.explore.search.breadth_first.probe import Probe
+from ionian.model_check.explore.search.breadth_first.buffers import Buffers
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
@@ -89,7 +89,7 @@ class GraphExplorer(Explorer):
 
     def audit(self) -> None:
         """Also compare the predicates of the temporal properties."""
-        probe = Probe(self)
+        probe = self.probe()
 
         def compare_truth(state: State, row: Words) -> None:
             _, truth = self._describe(Chunk(row, np.array([0, len(row)], np.int64)))

@@ -170,17 +170,15 @@ def run_experiment(
     broken = protocol(experiment.scope, without=removed, quorums=experiment.quorums)
     searched = with_actions(broken, experiment.actions) if experiment.actions else broken
     result = search_all(searched, experiment, workers, progress, engine)
-    result.bounds = replace(result.bounds, actions=experiment.actions)
+    result = replace(result, bounds=replace(result.bounds, actions=experiment.actions))
     if experiment.actions and result.trace is not None:
-        result.origin = Origin.of(broken)
-        result.trace, result.explanation = confirm(
-            broken, result.property, without_needless_steps(broken, result.trace)
-        )
+        shorter = without_needless_steps(broken, result.trace)
+        trace, explanation = confirm(broken, result.property, shorter)
+        result = replace(result, origin=Origin.of(broken), trace=trace, explanation=explanation)
     with_the_rule = _with_the_rule(protocol(experiment.scope), result)
     if result.trace is not None and result.explanation is not None and result.trace.loop is None:
-        result.trace, result.explanation = with_distinct_values(
-            broken, result.trace, result.explanation
-        )
+        trace, explanation = with_distinct_values(broken, result.trace, result.explanation)
+        result = replace(result, trace=trace, explanation=explanation)
     written = dict(protocol.ir.rules).get(rule_id(experiment.rule), experiment.rule)
     return RemovalResult(written, experiment, result, with_the_rule)
 

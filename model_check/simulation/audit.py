@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference
+from ionian.model_check.explore.common.contract import AuditError
+from ionian.model_check.explore.search.audit.reference import Reference
 from ionian.spec.language import State
 
 

@@ -6,15 +6,11 @@ import itertools
 import random
 from dataclasses import dataclass
 
-from ionian.model_check.explore.common.contract import ending_in_order
+from ionian.model_check.explore.common.contract import AuditError, ending_in_order
+from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.search.audit.reference import (
-    AuditError,
-    Reference,
-    is_affordable,
-    weight,
-)
+from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED, Budget, Sample
 from ionian.model_check.explore.search.program import walk_kernel
 from ionian.model_check.explore.search.storing.table import Words

@@ -47,7 +47,9 @@ def miscompile(monkeypatch):
             return source.replace(old, new)
 
         monkeypatch.setattr(Program, "_text", text)
-        monkeypatch.setattr("ionian.model_check.checking.check._SECOND_OPINION", 0.0)
+        monkeypatch.setattr(
+            "ionian.model_check.explore.search.interpreted_searches._SECOND_OPINION", 0.0
+        )
 
     return plant
 
@@ -142,7 +144,7 @@ def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
         "\n    @action\n    def give_up(self) -> None:\n"
         "        require(len(self.resets) == 0)\n        self.was_reset = True\n",
     )
-    for module in (messages, importlib.import_module("ionian.model_check.explore.plan")):
+    for module in (messages, importlib.import_module("ionian.model_check.explore.prepare.stage")):
         monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
     caught(f"check {path} --eager --no-cover", 1, "first changes `give_up`")
     caught(f"check {path} --eager", 1, "cannot do `give_up`")

@@ -8,9 +8,9 @@ import time
 import pytest
 
 from ionian import Scope, check, simulate
-from ionian.model_check.checking import check as checking
 from ionian.model_check.explore.common import time_limit
-from ionian.model_check.explore.confirm.caveats import UNAUDITED
+from ionian.model_check.explore.confirm.result import UNAUDITED
+from ionian.model_check.explore.search import endings
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.verdicts import verdict
 from ionian.spec.abstract.consensus import Consensus
@@ -70,7 +70,7 @@ def test_the_limit_ends_one_costly_state(command, changes, ionian, changed, tmp_
 
 
 def test_the_limit_ends_the_audit(monkeypatch):
-    monkeypatch.setattr(checking, "audit_search", for_ever)
+    monkeypatch.setattr(endings, "audit_search", for_ever)
     result = check(Consensus, engine="interpreter", max_time=0.2)
     assert (result.verdict, result.stopped) == ("inconclusive", "time limit of 0.2 s")
     assert "its audit by CPython has not ended" in result.caveats[0].fix

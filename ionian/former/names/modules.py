@@ -55,7 +55,7 @@ MOVED = {
     # The model checker
     **_into(_EXPLORE, ".common", "cache contract cost estimate ladder memory spec_digest"),
     **_into(_EXPLORE, ".common", "time_limit spelling.copying=ir_copies liveness.wanted=temporal"),
-    **_into(_EXPLORE, ".confirm", "result search_caveats=caveats"),
+    **_into(_EXPLORE, ".confirm", "result search_caveats=result"),
     **_into(_EXPLORE, ".interpreted", "cross_check random_walks shortening walk_guide"),
     **_into(_EXPLORE, ".native", "kernel_types"),
     **_into(_EXPLORE, ".prepare", "reduction settling=decided_properties spelling=normal_form"),
@@ -201,9 +201,12 @@ SPLIT = {
     f"ionian.{_NATIVE}.compiling.kernel": (f"ionian.{_SEARCH}.program.search_kernel",),
     f"ionian.{_SEARCH}.program.engine": (
         f"ionian.{_SEARCH}.storing.table",
-        f"ionian.{_NATIVE}.choice",
+        f"ionian.{_SEARCH}.program_source",
     ),
-    f"ionian.{_SEARCH}.breadth_first.explorer": (f"ionian.{_NATIVE}.choice",),
+    f"ionian.{_NATIVE}.generating.separable": (f"ionian.{_NATIVE}.generating.symmetry",),
+    f"ionian.{_SEARCH}.audit.reference": (f"ionian.{_EXPLORE}.common.cost",),
+    f"ionian.{_SEARCH}.storing.saved": (f"ionian.{_EXPLORE}.common.saved_options",),
+    "ionian.model_check.checking.refine": (f"ionian.{_EXPLORE}.confirm.refinement",),
     f"ionian.{_SEARCH}.interpreter": (
         f"ionian.{_EXPLORE}.interpreted.checks",
         f"ionian.{_EXPLORE}.interpreted.permutations",
@@ -277,11 +280,24 @@ RENAMED = {
         "ionian", "Result Simulation Trace assert_holds check simulate state_graph"
     ),
     f"ionian.{_NATIVE}": {
-        **_from(f"ionian.{_NATIVE}.choice", "explore explore_for source"),
+        **_from("ionian.former.searches", "explore"),
+        **_from(f"ionian.{_SEARCH}.breadth_first.reachability", "explore_for"),
+        **_from(f"ionian.{_SEARCH}.program_source", "source"),
         **_from(f"ionian.{_SEARCH}.walks.compiled", "walk"),
     },
     "ionian.model_check.bounded.values": _from("ionian.model_check.bounded.algebra", "Algebra"),
-    "ionian.model_check.checking.check": _from("ionian.model_check.explore.plan", "ENGINES"),
+    "ionian.model_check.checking.check": {
+        **_from(f"ionian.{_EXPLORE}.common.contract", "ENGINES FLEETS"),
+        **_from("ionian.former.searches", "explorer_of search"),
+    },
+    f"ionian.{_EXPLORE}.common.contract": _from(
+        "ionian.model_check.simulation.simulate", "interruptible with_some_engine"
+    ),
+    f"ionian.{_EXPLORE}.prepare.decided_properties": {"Settled": ":Decided"},
+    f"ionian.{_SEARCH}.breadth_first.explorer": _from(
+        f"ionian.{_NATIVE}", "explore explore_for source"
+    ),
+    f"ionian.{_SEARCH}.diagrams.handover": _from("ionian.former.searches", "explore_with_diagrams"),
     "ionian.model_check.liveness.check": _from(
         "ionian.model_check.explore.common.temporal", "wanted"
     ),

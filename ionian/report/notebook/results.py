@@ -6,7 +6,7 @@ import io
 
 from rich.console import Console
 
-from ionian.model_check.checking.refine import RefinementResult
+from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.histories.checker import Result as HistoryResult
 from ionian.model_check.shared.explaining.lanes import diagram

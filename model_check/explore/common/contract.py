@@ -24,20 +24,20 @@ The order is breadth-first. It is the same in every engine and for every number 
 
 from __future__ import annotations
 
-import typing
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ionian.model_check.explore.common.time_limit import searching, seconds_with_preparation
 from ionian.model_check.shared.process.interrupts import report
-from ionian.model_check.shared.process.progress import announce, doing
 from ionian.model_check.shared.running.trace import Trace
-from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.model_check.shared.verdicts.verdict import EngineError, EngineResult
 from ionian.spec.language import ScopeError, State, ir
 from ionian.spec.language.errors import short_path
 
+ENGINES = ("native", "interpreter")
+FLEETS = ("ray",)
 BY_STUTTER = "on a stutter: "
 """The start of a violation's name if an action property forbids a step that changes nothing.
 
@@ -137,6 +137,12 @@ class Options:
     diagrams: bool | None = False
 
 
+def unreduced(options: Options) -> Options:
+    """The same search in memory, without reductions."""
+    plain = replace(options, symmetry=False, eager=False, cover=False, boxes=False)
+    return replace(plain, diagrams=False, save=None)
+
+
 @dataclass
 class ActionCoverage:
     """How often an action was evaluated, was enabled, and led to a new state.
@@ -233,9 +239,6 @@ class Outcome(Figures):
         return self.violation is None and self.lasso is None and not self.stopped
 
 
-F = typing.TypeVar("F", bound=Figures)
-
-
 class NotCompilable(ScopeError):
     """The native engine has no room for a protocol at its scope.
 
@@ -247,26 +250,34 @@ class NotCompilable(ScopeError):
     def __str__(self) -> str:
         return f"{self.args[0]}; use --engine interpreter{self.advice}"
 
+    @property
+    def warning(self) -> str:
+        """What the user is told if the interpreter answers instead."""
+        return f"{self.args[0]}; using the interpreter, which is much slower{self.advice}"
+
     def blame(self, place: ir.Place, instead: str) -> None:
         """Name the line that has no room, unless a part of it is named already."""
         if place.file and not self.advice:
             self.advice = f". At {short_path(place.file)}:{place.line}, {instead}."
 
 
-def with_some_engine(engine: str, run: Callable[[str], F]) -> F:
-    """Run a search or random walks with an engine.
+class AuditError(EngineError):
+    """CPython disagrees with a search that found no violation."""
 
-    If the native one cannot, the interpreter answers, with a warning.
-    """
-    try:
-        return run(engine)
-    except NotCompilable as error:
-        warning = f"{error.args[0]}; using the interpreter, which is much slower{error.advice}"
-    announce(warning)
-    with doing(warning):
-        found = run("interpreter")
-    found.warnings.append(warning)
-    return found
+    def __init__(self, finding: str) -> None:
+        super().__init__(f"internal error: the audit finds that {finding}; please report it")
+        self.finding = finding
+        self.warning = (
+            f"the audit finds that {finding}. The interpreter has answered instead; "
+            "please report this as a bug."
+        )
+
+    @classmethod
+    def at(cls, state: State, finding: str) -> AuditError:
+        """The error for a finding in a state."""
+        error = cls(finding)
+        error.add_note(f"in the state\n{state!r}")
+        return error
 
 
 class Stopped(Exception):
@@ -280,7 +291,12 @@ class WorkerLost(Exception):
 def end_after(limit: float | None, seconds: float) -> None:
     """End the search if it has taken more seconds than the limit."""
     if limit is not None and max(seconds, seconds_with_preparation()) > limit:
-        raise Stopped(f"time limit of {limit:g} s")
+        raise Stopped(time_is_up(limit))
+
+
+def time_is_up(limit: float | None) -> str:
+    """Why a search has stopped at its time limit."""
+    return f"time limit of {limit:g} s"
 
 
 @contextmanager
@@ -306,18 +322,3 @@ def auditing(outcome: Outcome) -> Iterator[None]:
     with ending_in_order(outcome):
         yield
     outcome.stopped_in_audit = bool(outcome.stopped)
-
-
-def interruptible(search: Callable[[], F], nothing: F) -> F:
-    """Run a search.
-
-    If it is interrupted while its program is still being compiled, return `nothing` with the
-    reason.
-    """
-    try:
-        return search()
-    except (KeyboardInterrupt, MemoryError) as reason:
-        nothing.stopped = (
-            "interrupted" if isinstance(reason, KeyboardInterrupt) else "out of memory"
-        )
-        return nothing

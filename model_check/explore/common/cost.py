@@ -10,6 +10,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+from ionian.model_check.explore.common.contract import Options
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import EnumType, SortType, Type
 
@@ -87,3 +88,12 @@ class Costs:
 def is_costly(protocol: Protocol) -> bool:
     """Whether one state may keep even compiled code busy for a time that a user notices."""
     return Costs(protocol).of_state(protocol.ir.properties) > 20 * COSTLY
+
+
+def is_affordable(protocol: Protocol, options: Options) -> bool:
+    """Whether CPython can repeat one state of a search within some seconds."""
+    costs, chosen = Costs(protocol), options.properties
+    checked = [p for p in protocol.ir.safety_properties if chosen is None or p.name in chosen]
+    steps = sum(map(costs.attempts, protocol.ir.actions))
+    on_steps = (cost for p in checked if p.on_step and (cost := costs.of_property(p)) > COSTLY)
+    return costs.of_state(checked) + steps * sum(on_steps) <= 50 * COSTLY

@@ -64,12 +64,16 @@ class TimeLimit:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """The body prepares and searches. It gets a KeyboardInterrupt if it takes too long."""
+        """The body prepares and searches. It gets a KeyboardInterrupt if it takes too long.
+
+        Several bodies may run one after the other, and share the time.
+        """
         if self._seconds == math.inf:
             yield
             return
         self._deadline = self._began + self._seconds
-        timer = threading.Thread(target=self._watch, daemon=True)
+        self._ended = threading.Event()
+        timer = threading.Thread(target=self._watch, args=(self._ended,), daemon=True)
         token = _present.set(self)
         try:
             timer.start()
@@ -110,8 +114,8 @@ class TimeLimit:
         if sys.unraisablehook == self._notice_discarded:
             sys.unraisablehook = self._report_discarded
 
-    def _watch(self) -> None:
-        while not self._ended.wait(_AGAIN_AFTER if self.has_interrupted else _LOOK_EVERY):
+    def _watch(self, ended: threading.Event) -> None:
+        while not ended.wait(_AGAIN_AFTER if self.has_interrupted else _LOOK_EVERY):
             with self._lock:
                 if time.perf_counter() < self._deadline:
                     continue

@@ -1,24 +1,23 @@
-"""Settles the properties that would cost a search its reductions, before that search begins.
+"""Decides the properties that would cost a search its reductions, before that search begins.
 
 Sending early could hide a violation of an invariant that demands a message, or of a property of
 steps that reads messages. But most of these follow from the text of each step, so a solver can
 prove them. It may assume the other invariants, because the search checks those: by induction, the
 first violation in a run is never one of a proved property alone.
 
-A witness needs only one run, which a random walk may find. What is not settled stays in the search.
+A witness needs only one run, which a random walk may find. What is not decided stays in the search.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.ir_copies import with_ir
+from ionian.model_check.explore.common.stages import Claims, Prover, Request
 from ionian.model_check.explore.common.time_limit import in_time
-from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.interpreted.random_walks import Task, walk
 from ionian.model_check.explore.prepare.normal_form.steps import respelled
 from ionian.model_check.explore.prepare.reduction.message_sets import (
@@ -27,49 +26,39 @@ from ionian.model_check.explore.prepare.reduction.message_sets import (
     received_sets,
 )
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.shared.running.trace import Origin
-from ionian.model_check.shared.verdicts.verdict import properties_of
 from ionian.spec.language import Protocol, SpecError, ir
 
-Claims: TypeAlias = Sequence[ir.Property]
-Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
-"""Names those of some properties that hold for as long as some other invariants do."""
 _WALKS, _STEPS = 25, 60
 
 
 @dataclass(frozen=True)
-class Settled:
+class Decided:
     """The proved properties, and the depth at which a walk has reached each witness."""
 
     proved: tuple[str, ...] = ()
     reached: Mapping[str, int] = field(default_factory=dict)
+    seconds: float = 0.0
+
+    def rest_of(self, protocol: Protocol, options: Options) -> tuple[Protocol, Options]:
+        """The search for the other properties."""
+        if not self.proved and not self.reached:
+            return protocol, options
+        chosen = options.properties and tuple(n for n in options.properties if n not in self.proved)
+        smaller = _without(protocol, (*self.proved, *self.reached))
+        return smaller, replace(options, properties=chosen)
 
 
-def search_the_rest(
-    protocol: Protocol,
-    options: Options,
-    prover: Prover,
-    search: Callable[[Protocol, Options], Result],
-) -> Result:
-    """The result for all properties, from a search without the settled ones."""
+def decide_properties(request: Request) -> Decided:
+    """Try to decide the properties without which the search would reduce more."""
+    protocol, options, prover = request.protocol, request.options, request.prover
+    if prover is None or not options.eager or options.save or request.on or request.start:
+        return Decided()
     began = time.perf_counter()
     costly = _costly(protocol, options)
     if not costly:
-        return search(protocol, options)
-    found = in_time(options.max_time, lambda: _settle(protocol, options, costly, prover))
-    if not found or found == Settled():
-        return search(protocol, options)
-    seconds = time.perf_counter() - began
-    chosen = options.properties and tuple(n for n in options.properties if n not in found.proved)
-    smaller = _without(protocol, (*found.proved, *found.reached))
-    result = search(smaller, replace(options, properties=chosen))
-    result.origin, result.proved = Origin.of(protocol), found.proved
-    result.trace = result.trace and replace(result.trace, origin=result.origin)
-    result.properties = options.properties or (*properties_of(protocol), *result.temporal)
-    result.checked += found.proved
-    result.witnesses |= found.reached
-    result.compile_seconds += seconds
-    return result
+        return Decided()
+    found = in_time(options.max_time, lambda: _decide(protocol, options, costly, prover))
+    return replace(found or Decided(), seconds=time.perf_counter() - began)
 
 
 def _costly(protocol: Protocol, options: Options) -> Claims:
@@ -84,23 +73,23 @@ def _costly(protocol: Protocol, options: Options) -> Claims:
     return [claim for claim in claims if claim.place in places]
 
 
-def _settle(protocol: Protocol, options: Options, costly: Claims, prover: Prover) -> Settled:
+def _decide(protocol: Protocol, options: Options, costly: Claims, prover: Prover) -> Decided:
     """CPython's walks look for the witnesses, and are the second opinion beside the solver."""
     wanted = [claim for claim in costly if claim.kind != "witness"]
     task = Task(0, _WALKS, _STEPS, tuple(claim.name for claim in wanted), None, guided=True)
     try:
         walked = walk(protocol, task)
     except SpecError:
-        return Settled()  # the search reports it, with a short run
+        return Decided()  # the search reports it, with a short run
     if walked.stopped:
         raise KeyboardInterrupt
     if walked.violation is not None:
-        return Settled()
+        return Decided()
     # A walk does not heed constraints.
     depths = {p.name: walked.witnesses.get(p.name) for p in costly if not options.constraints}
     others = [p for p in evaluated(protocol.ir, options) if p.kind == "invariant"]
     proved = prover(protocol, wanted, others) if wanted else ()
-    return Settled(proved, {name: depth for name, depth in depths.items() if depth is not None})
+    return Decided(proved, {name: depth for name, depth in depths.items() if depth is not None})
 
 
 def _without(protocol: Protocol, names: Collection[str]) -> Protocol:

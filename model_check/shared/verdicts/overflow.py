@@ -7,6 +7,7 @@ it bounds the runs. That one can find a violation, but its verdict is never gree
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
@@ -64,17 +65,24 @@ def despite_history(
     claims = [each.name for each in lost if _kind(each) != "witness"]
     if free is not None and not claims:
         reached = vars(found)["witnesses"] if found is not None else {}
-        vars(free)["witnesses"] |= {each.name: reached.get(each.name) for each in lost}
-        return free
+        depths = {each.name: reached.get(each.name) for each in lost}
+        return _with(free, witnesses=vars(free)["witnesses"] | depths)
     # As a plain variable, history counts for fairness. So only the first search judges the rest.
     judged = {each.name for each in evaluated if each not in lost}
     if found is None or (free is not None and found.property in judged):
         found = free
     if found is None:
         raise overflows[0]
-    if found.trace is None:
-        found.hidden = f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}"
-    return found
+    if found.trace is not None:
+        return found
+    return _with(found, hidden=f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}")
+
+
+def _with(result: R, **changes: object) -> R:
+    """A changed copy. `dataclasses.replace` would refuse `hidden`, which is not always a field."""
+    changed = copy.copy(result)
+    vars(changed).update(changes)
+    return changed
 
 
 def _bounded(protocol: Protocol, run: Callable[[Attempt], R], start: Trace | None) -> R | None:
@@ -85,9 +93,8 @@ def _bounded(protocol: Protocol, run: Callable[[Attempt], R], start: Trace | Non
     if start is None and not bound.initial_states():
         return None
     found = run(Attempt(bound, start))
-    found.origin = Origin.of(protocol)
-    found.trace = found.trace and replace(found.trace, origin=found.origin)
-    return found
+    origin = Origin.of(protocol)
+    return _with(found, origin=origin, trace=found.trace and replace(found.trace, origin=origin))
 
 
 def _without(
@@ -111,12 +118,10 @@ def _without(
     except HistoryOverflow as overflow:
         overflows.append(overflow)
         return _without(protocol, evaluated, run, start, overflows)
-    found.origin = Origin.of(protocol)
-    if (trace := found.trace) is not None:
-        found.trace = with_history(protocol, trace, start)
-        if found.trace is None:
-            found.hidden = f"{trace.violates} fails in a run in which {_in_words(overflows[0])}"
-    return found
+    whole, hidden = found.trace and with_history(protocol, found.trace, start), found.hidden
+    if found.trace is not None and whole is None:
+        hidden = f"{found.property} fails in a run in which {_in_words(overflows[0])}"
+    return _with(found, origin=Origin.of(protocol), trace=whole, hidden=hidden)
 
 
 def _reading(

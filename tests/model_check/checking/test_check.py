@@ -15,6 +15,7 @@ from rich.console import Console
 from ionian import assert_holds, check, simulate
 from ionian import check as check_module_export
 from ionian.model_check.explore.common.contract import Outcome, Progress, Violation
+from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.interpreter import explore
 from ionian.model_check.shared.explaining.explain import explain
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
@@ -311,7 +312,6 @@ def test_a_start_within_a_trace_prolongs_it(violated):
 
 
 def test_an_engine_that_lies_is_found_out(monkeypatch):
-    module = sys.modules["ionian.model_check.checking.check"]
     lies = {
         "finds it true": Violation("agreement", (0, 0)),
         "is not enabled under CPython": Violation("agreement", (0, 99)),
@@ -319,7 +319,7 @@ def test_an_engine_that_lies_is_found_out(monkeypatch):
     }
     for message, violation in lies.items():
         monkeypatch.setattr(
-            module.interpreter,
+            interpreter,
             "explore",
             lambda protocol, options, v=violation: Outcome(violation=v),
         )
@@ -330,9 +330,8 @@ def test_an_engine_that_lies_is_found_out(monkeypatch):
 
 
 def test_collision_chance_is_calculated_for_fingerprints(monkeypatch):
-    module = sys.modules["ionian.model_check.checking.check"]
     monkeypatch.setattr(
-        module.interpreter, "explore", lambda protocol, options: Outcome(distinct_states=10**6)
+        interpreter, "explore", lambda protocol, options: Outcome(distinct_states=10**6)
     )
     result = check(paxos(), engine="interpreter")
     assert result.collision_chance == pytest.approx(10**12 / 2**65)

@@ -6,7 +6,7 @@ import pytest
 
 from ionian import simulate
 from ionian.cli.main import run
-from ionian.model_check.explore.search.audit.reference import AuditError
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.paxos import Paxos

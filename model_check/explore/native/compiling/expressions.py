@@ -5,11 +5,12 @@ from __future__ import annotations
 import ast
 import functools
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 
 from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.compiling.definitions import Definitions
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
@@ -20,8 +21,6 @@ from ionian.model_check.explore.native.compiling.instructions import (
 )
 from ionian.model_check.explore.native.compiling.signatures import Signature
 
-if TYPE_CHECKING:
-    from ionian.model_check.explore.native.compiling.lowering import Module
 _CASTS: dict[object, str] = {int: "int64", np.int64: "int64", np.uint64: "uint64"}
 INTRINSICS = (
     "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)",
@@ -34,7 +33,7 @@ INTRINSICS = (
 class Expressions(Instructions):
     """Translates expressions."""
 
-    def __init__(self, module: Module, function: Callable[..., Any]) -> None:
+    def __init__(self, module: Definitions, function: Callable[..., Any]) -> None:
         super().__init__(function)
         self.module, self.globals = module, function.__globals__
         self.locals: dict[str, Value] = {}

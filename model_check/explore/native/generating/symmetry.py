@@ -14,12 +14,16 @@ import math
 from contextlib import ExitStack
 
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
-from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
-from ionian.model_check.explore.native.generating.separable import separable, write_separable_print
-from ionian.model_check.explore.native.generating.signatures import Signatures, held_type
+from ionian.model_check.explore.native.generating.separable import owner_shift, separable
+from ionian.model_check.explore.native.generating.signatures import (
+    Signatures,
+    held_type,
+    members_of,
+)
 from ionian.spec.language import ScopeError
 from ionian.spec.language.types import (
     MapType,
@@ -341,3 +345,41 @@ class Orbit:
             loops.enter_context(self.writer.block(f"for i{i} in range({len(orders)}):"))
             self.writer.line(f"p{i} = PERMS_{i}[i{i}]")
         return loops
+
+
+def write_separable_print(orbit: Orbit) -> None:
+    """Write `orbit_print`. `G[e]` adds up the parts of e, and `G[size]` those without an owner."""
+    writer, size = orbit.writer, orbit.layout.size(orbit.sorts[0])
+    define(writer, "orbit_print(C, c, m, th, salt)")
+    writer.line(f"p0 = {writer.table('ALL_FIRST', [0] * size)}")
+    writer.line("least = np.uint64(0xFFFFFFFFFFFFFFFF)")
+    with orbit.other_sorts():
+        writer.line(f"G = np.zeros({size + 1}, np.uint64)")
+        for slot in orbit.slots:
+            _add_parts(orbit, slot)
+        with writer.block(f"for e in range({size}):"):
+            writer.line(f"G[{size}] += mix(G[e] ^ salt)")
+        writer.line(f"least = min(least, G[{size}])")
+    writer.line("return max(mix(least), 1)")
+
+
+def _add_parts(orbit: Orbit, slot: Slot) -> None:
+    writer, layout, main = orbit.writer, orbit.layout, orbit.sorts[0]
+    owner, place = str(layout.size(main)), f"({orbit.signatures.factor()} ^ salt)"
+    shift = owner_shift(layout, slot, main)
+    with ExitStack() as loops:
+        if shift is not None or slot.form != "fields":
+            loops.enter_context(orbit.values.over(members_of(slot)))
+            code = orbit.permuted(slot.member, orbit.values.names["x"])
+            if shift is not None:
+                owner = bits(orbit.values.names["x"], shift, layout.width(main))
+        else:
+            keys = {f"k{i}": sort for i, sort in enumerate(slot.variable.keys)}
+            for key, sort in keys.items():
+                loops.enter_context(writer.block(f"for {key} in range({layout.size(sort)}):"))
+                if sort == main:
+                    owner = key
+                else:
+                    place = f"mix({place} + np.uint64({orbit.permuted(sort, key)}))"
+            code = orbit.permuted(held_type(slot), orbit.values.entry(NEXT, slot, list(keys)))
+        writer.line(f"G[{owner}] += mix({place} ^ np.uint64({code}))")

@@ -6,10 +6,11 @@ import itertools
 from dataclasses import dataclass
 from functools import cached_property
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.interpreted.permutations import Permutation, permutations, permute
 from ionian.model_check.explore.prepare.reduction.messages import only_sends
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.fairness import Fairness

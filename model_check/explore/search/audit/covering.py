@@ -5,9 +5,10 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.interpreted.permutations import Permutation, permutations, permute
 from ionian.model_check.explore.prepare.reduction.covering import covers
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.spec.language import State
 
 

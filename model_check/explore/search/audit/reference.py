@@ -4,33 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.common.cost import COSTLY, Costs
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search.audit.sample import Budget
 from ionian.model_check.shared.running.evaluation import attempts
-from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Map, Protocol, State, Step
 from ionian.spec.language.errors import LeavesScope
 
 _NODES_PER_WORK = 8
-_MOST_FOR_A_STATE = 50 * COSTLY
-
-
-class AuditError(EngineError):
-    """CPython disagrees with a search that found no violation."""
-
-    def __init__(self, finding: str) -> None:
-        super().__init__(f"internal error: the audit finds that {finding}; please report it")
-        self.finding = finding
-
-    @classmethod
-    def at(cls, state: State, finding: str) -> AuditError:
-        """The error for a finding in a state."""
-        error = cls(finding)
-        error.add_note(f"in the state\n{state!r}")
-        return error
 
 
 @dataclass(frozen=True)
@@ -106,15 +89,6 @@ class Reference:
         for after in dict.fromkeys(self.steps(state).enabled.values()):
             if name := self.violated_by(state, after):
                 raise AuditError.at(state, f"`{name}` is false for a step of {whose}")
-
-
-def is_affordable(protocol: Protocol, options: Options) -> bool:
-    """Whether CPython can repeat one state of a search within some seconds."""
-    costs, chosen = Costs(protocol), options.properties
-    checked = [p for p in protocol.ir.safety_properties if chosen is None or p.name in chosen]
-    steps = sum(map(costs.attempts, protocol.ir.actions))
-    on_steps = (cost for p in checked if p.on_step and (cost := costs.of_property(p)) > COSTLY)
-    return costs.of_state(checked) + steps * sum(on_steps) <= _MOST_FOR_A_STATE
 
 
 def _surcharge(cost: int) -> float:

@@ -13,9 +13,10 @@ from collections.abc import Iterator
 
 import numpy as np
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.explore.search.audit.covering import CoveringAudit
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED, Budget
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import At, Box, Shared, Short

@@ -11,6 +11,7 @@ from functools import partial
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
     ActionCoverage,
+    AuditError,
     Options,
     Outcome,
     Progress,
@@ -22,7 +23,6 @@ from ionian.model_check.explore.common.contract import (
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
-from ionian.model_check.explore.search.audit.reference import AuditError
 from ionian.model_check.explore.search.boxes.crew import Crew, Hire
 from ionian.model_check.explore.search.boxes.journal import Journal
 from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION

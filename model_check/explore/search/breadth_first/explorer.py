@@ -29,15 +29,13 @@ from ionian.model_check.explore.common.contract import (
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.sample import Sample
-from ionian.model_check.explore.search.breadth_first.probe import Probe
+from ionian.model_check.explore.search.breadth_first.buffers import RECENT, Buffers
+from ionian.model_check.explore.search.breadth_first.probe import Probe, Searched
 from ionian.model_check.explore.search.program.doubtful_ends import doubtful_ends
 from ionian.model_check.explore.search.program.engine import (
     PROGRESS_SECONDS,
-    Batch,
     BatchLimit,
     Engine,
-    doubled,
-    padded,
 )
 from ionian.model_check.explore.search.storing.chunks import (
     SLICE,
@@ -52,53 +50,6 @@ from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, State
-
-RECENT = 65_536
-"""The number of fingerprints that a worker remembers in a slice: more than it finds in one, and few
-enough for a core's cache.
-"""
-
-
-class Buffers(Batch):
-    """The buffers of one worker: successors of a batch, states found in a slice, counters."""
-
-    def __init__(
-        self, notes: Words, tries: Words, actions: int, witnesses: int, wide: bool = False
-    ) -> None:
-        super().__init__(1 << 20, 1 << 16)
-        self.notes, self.evaluated = notes, tries
-        self.found = np.zeros(1 << 23, np.int64)
-        self.found_at = np.zeros(1 << 19, np.int64)
-        words, word = (3, np.uint32) if wide else (1, np.uint64)
-        self.found_print: Prints = np.zeros(words << 19, word)
-        self.found_meta = np.zeros(1 << 19, np.int64)
-        self.accepted = np.ones(1 << 19, np.bool_)
-        self.recent: Prints = np.zeros(words * RECENT, word)
-        self.own = np.zeros(kernel.BATCH, np.int64)
-        self.own_print = np.zeros(kernel.BATCH, np.uint64)
-        self.saved = padded(2 * len(tries))
-        self.enabled = padded(actions)
-        self.new = padded(actions)
-        self.seen = padded(witnesses)
-        self.positions = np.zeros(1 << 19, np.uint16)
-        self.edges = np.zeros(0, np.uint64)
-
-    def grow(self) -> None:
-        """Double the room, for states with very many successors."""
-        for name in (
-            "cand",
-            "cand_at",
-            "cand_tail",
-            "cand_meta",
-            "found",
-            "found_at",
-            "found_print",
-            "found_meta",
-            "positions",
-            "edges",
-        ):
-            setattr(self, name, doubled(getattr(self, name)))
-        self.accepted = np.ones(2 * len(self.accepted), np.bool_)
 
 
 class Explorer(Engine):
@@ -200,7 +151,21 @@ class Explorer(Engine):
 
     def audit(self) -> None:
         """Let CPython repeat the sample. Raises AuditError if it disagrees."""
-        self.outcome.sample = Probe(self).run()
+        self.outcome.sample = self.probe().run()
+
+    def probe(self) -> Probe:
+        """The audit's access to this search, after it has ended."""
+        searched = Searched(
+            engine=self,
+            buffers=self.buffers[0],
+            expand_one=self.expand_one,
+            table=self.table,
+            sample=self.sample,
+            frontier=self.frontier,
+            steps=self.outcome.generated_states,
+            fairness=self.fairness,
+        )
+        return Probe(searched)
 
     def expand_one(self, chunk: Chunk, table: Table) -> bool:
         """Leave the steps of one state in the first worker's buffers.

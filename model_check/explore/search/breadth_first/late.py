@@ -16,7 +16,8 @@ import numpy.typing as npt
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.search.breadth_first.explorer import Buffers, Explorer
+from ionian.model_check.explore.search.breadth_first.buffers import Buffers
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.storing.chunks import (
     FINGERPRINT,
     Chunk,

@@ -5,40 +5,56 @@ The probe calls the very function that the search has called, so nothing is comp
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 import numpy as np
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.compiled import CompiledAudit, Expansion, Successor
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
-from ionian.model_check.explore.search.audit.sample import Budget
-from ionian.model_check.explore.search.storing.chunks import Chunk
+from ionian.model_check.explore.search.audit.reference import Reference, weight
+from ionian.model_check.explore.search.audit.sample import Budget, Sample
+from ionian.model_check.explore.search.breadth_first.buffers import Buffers
+from ionian.model_check.explore.search.program.engine import Engine
+from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
 from ionian.model_check.explore.search.storing.table import Table, Words
+from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import State
 
-if TYPE_CHECKING:
-    from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+
+@dataclass(frozen=True)
+class Searched:
+    """What a finished breadth-first search has left behind."""
+
+    engine: Engine
+    buffers: Buffers
+    expand_one: Callable[[Chunk, Table], bool]
+    """Leaves the steps of one state in the buffers. Returns whether these are too small."""
+    table: Table
+    sample: Sample[Words]
+    frontier: Sequence[Chunk | Spilled]
+    steps: int
+    fairness: Fairness | None
 
 
 class Probe:
     """Audits the sample of an explorer."""
 
-    def __init__(self, explorer: Explorer) -> None:
-        self.explorer = explorer
-        self.buffers = explorer.buffers[0]
-        self.budget = Budget(explorer.outcome.generated_states)
-        self.reference = Reference(explorer.protocol, explorer.options, self.budget)
-        self.audit = CompiledAudit(self.reference, explorer.fairness)
+    def __init__(self, searched: Searched) -> None:
+        self.searched, self.engine = searched, searched.engine
+        self.buffers = searched.buffers
+        self.budget = Budget(searched.steps)
+        self.reference = Reference(self.engine.protocol, self.engine.options, self.budget)
+        self.audit = CompiledAudit(self.reference, searched.fairness)
         self._states: dict[bytes, State] = {}
         # With two shards, `expand` only reads the table.
-        self._empty = Table(2, explorer.code, explorer.wide)
+        self._empty = Table(2, self.engine.code, self.engine.wide)
 
     def run(self, also: Callable[[State, Words], None] | None = None) -> list[State]:
         """Compare the states of the sample until the budget ends. Returns those compared."""
         compared = []
-        for row in self.explorer.sample:
+        for row in self.searched.sample:
             if self.budget.spent:
                 break
             state = self._state_of(row)
@@ -48,7 +64,7 @@ class Probe:
                 also(state, row)
             compared.append(state)
         # At a limit of the depth, the last level was checked but not expanded.
-        for chunk in self.explorer.frontier[:1]:
+        for chunk in self.searched.frontier[:1]:
             self._last_level(chunk.load())
         return compared
 
@@ -64,7 +80,7 @@ class Probe:
         key = row.tobytes()
         if key not in self._states:
             try:
-                self._states[key] = self.explorer.state_of(row)
+                self._states[key] = self.engine.state_of(row)
             except IndexError:
                 raise AuditError("compiled code makes a value outside the scope") from None
             self.budget.spend(5 * weight(self._states[key]))
@@ -73,14 +89,14 @@ class Probe:
     def _expand(self, row: Words) -> None:
         """Leave the steps of a state in the buffers."""
         chunk = Chunk(row, np.array([0, len(row)], np.int64))
-        table = self._empty if self.explorer.wide else self.explorer.table
+        table = self._empty if self.engine.wide else self.searched.table
         self.budget.spend(200)
-        while self.explorer.expand_one(chunk, table):
+        while self.searched.expand_one(chunk, table):
             self.buffers.grow()
 
     def _demand_visited(self, state: State) -> None:
         """The table must have all successors, unless disks or other machines hold a part of it."""
-        if self.buffers.notes[kernel.FOUND] and not self.explorer.wide:
+        if self.buffers.notes[kernel.FOUND] and not self.engine.wide:
             raise AuditError.at(state, "the search has lost a successor of a state")
 
     def _expansion(self, row: Words) -> Expansion:
@@ -91,11 +107,11 @@ class Probe:
             meta = int(b.cand_meta[k])
             condition = (meta >> 8 & 65535) - 1
             words = b.cand[b.cand_at[k] : b.cand_at[k + 1]]
-            if self.explorer.fairness is not None and not len(words):
+            if self.searched.fairness is not None and not len(words):
                 found.leaving.add(condition)
                 continue
             after = self._state_of(words)
-            found.successors.append(Successor(self.explorer.actions[meta & 255], condition, after))
+            found.successors.append(Successor(self.engine.actions[meta & 255], condition, after))
             if b.cand_tail[k]:
                 found.fingerprints[after] = int(b.cand_tail[k])
         return found

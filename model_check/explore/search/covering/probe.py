@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.covering import CoveringAudit
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference, weight
+from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import Budget
 from ionian.model_check.explore.search.covering import loops
 from ionian.spec.language import State

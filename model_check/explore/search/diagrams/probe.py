@@ -13,7 +13,8 @@ from functools import partial
 
 import numpy as np
 
-from ionian.model_check.explore.search.audit.reference import AuditError, Reference
+from ionian.model_check.explore.common.contract import AuditError
+from ionian.model_check.explore.search.audit.reference import Reference
 from ionian.model_check.explore.search.audit.sample import SEED
 from ionian.model_check.explore.search.diagrams.kernel.records import (
     FULL,

@@ -5,9 +5,8 @@ from __future__ import annotations
 import random
 from functools import partial
 
-from ionian.model_check.explore.common.contract import Violation
+from ionian.model_check.explore.common.contract import AuditError, Violation
 from ionian.model_check.explore.interpreted.checks import Checks
-from ionian.model_check.explore.search.audit.reference import AuditError
 from ionian.model_check.explore.search.diagrams.kernel.records import Area, Command
 from ionian.model_check.explore.search.diagrams.parcel import States
 from ionian.model_check.explore.search.diagrams.sweep import Source, Sweep

@@ -41,6 +41,7 @@ import numpy.typing as npt
 
 from ionian.model_check import __version__
 from ionian.model_check.explore.common.contract import Save, Stopped
+from ionian.model_check.explore.common.saved_options import read_checked
 from ionian.model_check.explore.search.storing.chunks import (
     FINGERPRINT,
     SLICE,
@@ -180,7 +181,7 @@ class Checkpoints:
         self.lock = _locked(self.folder / "lock")
         try:
             if save.resume:
-                self._compare(_read(about), asked)
+                self._compare(read_checked(about), asked)
                 self._load()
             else:
                 _write(about, {**asked, "version": __version__, "respelled": True})
@@ -278,7 +279,7 @@ class Checkpoints:
         )
         for number in range(1, newest + 1):
             checkpoint = self._checkpoint(number)
-            seal = _read(checkpoint / "seal")
+            seal = read_checked(checkpoint / "seal")
             if seal is None:
                 raise self._damaged(checkpoint / "seal")
             files = [File(**{**file, "path": checkpoint / file["path"]}) for file in seal["files"]]
@@ -297,20 +298,6 @@ class Checkpoints:
         if self.sealed and all(file.intact() for file in self.sealed[-1]):
             fix = f"delete {checkpoint}, and --resume goes on from depth {self.figures['depth']}"
         return IonianError(f"{checkpoint / path.name} is damaged; {fix}")
-
-
-def asked_of(save: Save) -> dict[str, Any]:
-    """What a folder says about its search; empty if that cannot be read."""
-    try:
-        return _read(save.about) or {}
-    except OSError:
-        return {}
-
-
-def is_as_written(save: Save) -> bool:
-    """Whether a folder has a search that needs `Options.as_written` to go on."""
-    asked = asked_of(save)
-    return bool(asked) and not asked.get("respelled")
 
 
 @contextmanager
@@ -332,15 +319,6 @@ def writing(folder: Path) -> Iterator[None]:
         yield
     except OSError as error:
         raise Stopped(f"cannot write to {folder}: {error.strerror}") from error
-
-
-def _read(path: Path) -> dict[str, Any] | None:
-    """What `_write` has written; None if the file is missing or damaged."""
-    try:
-        value = dict(json.loads(path.read_bytes()))
-    except (FileNotFoundError, ValueError, TypeError):
-        return None
-    return value if value.pop("crc", None) == zlib.crc32(json.dumps(value).encode()) else None
 
 
 def _write(path: Path, value: Mapping[str, Any]) -> None:

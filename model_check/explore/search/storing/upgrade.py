@@ -14,7 +14,8 @@ from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome, Save
-from ionian.model_check.explore.search.storing.saved import FORMAT, Checkpoints, asked_of
+from ionian.model_check.explore.common.saved_options import asked_of
+from ionian.model_check.explore.search.storing.saved import FORMAT, Checkpoints
 from ionian.spec.language import IonianError
 
 OLD_FORMAT = 2

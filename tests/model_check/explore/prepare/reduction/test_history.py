@@ -12,7 +12,7 @@ import pytest
 
 from ionian import Scope, check, refine
 from ionian.cli.main import run
-from ionian.model_check.explore.plan import ENGINES
+from ionian.model_check.explore.common.contract import ENGINES
 from ionian.model_check.shared.running.trace import first_wrong_step
 from tests.model_check import token_history
 from tests.model_check.token_history import BlinkingLift, Counted, Fuse, Lift, LoggedLift, Token

@@ -5,11 +5,13 @@ import itertools
 import pytest
 
 from ionian.model_check.checking.check import check
+from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.plan import plan
+from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.prepare.normal_form.steps import respelled
 from ionian.model_check.explore.prepare.reduction import findings, watching
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction, message_sets
+from ionian.model_check.explore.prepare.stage import prepare
 from ionian.spec.language import Scope
 from tests.model_check.explore.search.boxes import random_clusters as clusters
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
@@ -145,7 +147,8 @@ def test_raft_with_an_invariant_over_pairs(load_spec):
 def test_the_plan_names_the_line_that_costs_a_reduction(part, words, load_spec):
     text = cluster(*STEPS, part)
     asked = Options(eager=True, cover=True, boxes=True)
-    (warning,) = plan(load_spec(text).Cluster(), asked, None).warnings
+    prepared = prepare(Request(load_spec(text).Cluster(), asked))
+    (warning,) = prepared.warnings + choose(prepared)[0].warnings
     assert words in warning
     assert ". Instead, " in warning
     assert int(warning.split(":")[1]) > cluster(*STEPS).count("\n")

@@ -9,8 +9,8 @@ import textwrap
 
 import pytest
 
+from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.prepare.reduction.locality import Locality
-from ionian.model_check.explore.search.audit.reference import AuditError
 from ionian.model_check.explore.search.boxes import program, search, sweep
 from ionian.model_check.explore.search.boxes.kernel import (
     closure,

@@ -7,9 +7,11 @@ import pytest
 
 from ionian import check, refine
 from ionian.cli.main import run
+from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.contract import Options, Save
-from ionian.model_check.explore.plan import plan
+from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
+from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.boxes import search, sweep
 from ionian.model_check.explore.search.boxes.pilot import loose_choices
 from ionian.model_check.explore.search.covering.search import CoveringSearch
@@ -107,7 +109,8 @@ def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):
 )
 def test_the_plan_says_why_there_are_no_boxes(guards, effects, reason, load_spec):
     text = cluster(small.TICK, action("other", "n: Node, p: Node", guards, effects))
-    planned = plan(load_spec(text).Cluster(), Options(eager=True, cover=True, boxes=True), None)
+    request = Request(load_spec(text).Cluster(), Options(eager=True, cover=True, boxes=True))
+    planned = choose(prepare(request))[0]
     assert (planned.options.boxes, planned.options.cover) == (False, True)
     assert reason in planned.no_boxes
 

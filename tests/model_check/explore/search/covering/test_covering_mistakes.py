@@ -5,9 +5,8 @@ import re
 import pytest
 
 from ionian.model_check.checking.check import check
-from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.prepare.reduction import message_sets
-from ionian.model_check.explore.search.audit.reference import AuditError
 from ionian.model_check.explore.search.covering import shadows, waiting
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.search import CoveringSearch

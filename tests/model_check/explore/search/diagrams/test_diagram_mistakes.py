@@ -5,8 +5,7 @@ import textwrap
 
 import pytest
 
-from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.search.audit.reference import AuditError
+from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.search.diagrams.kernel import cases, commands, steps
 from ionian.model_check.explore.search.diagrams.program import DiagramProgram
 from ionian.model_check.explore.search.diagrams.search import DiagramSearch

@@ -1,0 +1,88 @@
+"""Functions of earlier releases that ran or planned one search. The pipeline does that now."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from ionian.model_check.explore.choose.stage import choose
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.common.stages import Cause, Request, Search, Unsuited
+from ionian.model_check.explore.common.temporal import wanted
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.history_overflow import explore_despite_history
+from ionian.model_check.explore.prepare.stage import check_cluster, prepare
+from ionian.model_check.explore.search import interpreter
+from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.compiled_searches import breadth_first, diagrams
+from ionian.model_check.explore.search.covering.search import CoveringSearch
+from ionian.model_check.explore.search.diagrams.handover import Handover
+from ionian.model_check.liveness.with_safety import explore_with_liveness
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol
+
+
+def explore(protocol: Protocol, options: Options) -> Outcome:
+    """One compiled search of the protocol as it is. Nothing certifies or confirms its outcome."""
+    if options.boxes:
+        return BoxSearch(protocol, options).run()
+    if options.save:
+        return SavedExplorer(protocol, options).run()
+    if options.cover:
+        return CoveringSearch(protocol, options).run()
+    if options.diagrams is not False:
+        return explore_with_diagrams(protocol, options)
+    return Explorer(protocol, options).run()
+
+
+def explore_with_diagrams(protocol: Protocol, options: Options) -> Outcome:
+    """Use diagrams at once, or for a large search, as the options say."""
+    handover, no_diagrams = Handover(), ""
+    turns: list[Search] = [handover.until_large, handover.diagrams]
+    searches = itertools.cycle([diagrams, breadth_first] if options.diagrams else turns)
+    while isinstance(ending := next(searches)(protocol, options), Unsuited):
+        if ending.cause is not Cause.METHOD:
+            return Explorer(protocol, options).run()
+        no_diagrams = ending.reason
+    return replace(ending.outcome, no_diagrams="" if ending.outcome.diagrams else no_diagrams)
+
+
+def explorer_of(engine: str, on: str | None = None) -> Callable[[Protocol, Options], Outcome]:
+    """The function that explores with this engine, on this machine or on a cluster."""
+    check_cluster(engine, on)
+    if on:
+        from ionian.model_check.explore.search.distributed.on_ray import explore_on_ray  # noqa: PLC0415  # an extra
+
+        return explore_on_ray
+    return interpreter.explore if engine == "interpreter" else explore
+
+
+def search(
+    protocol: Protocol, options: Options, on: str | None, start: Trace | None = None
+) -> Result:
+    """The search of `check` and `refine`."""
+    request = Request(protocol, options, on, start)
+    return (explore_with_liveness if wanted(protocol, options) else explore_despite_history)(
+        request
+    )
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The options that a search will use. `warnings` say where they differ from those asked for."""
+
+    options: Options
+    warnings: tuple[str, ...]
+    no_boxes: str
+    no_diagrams: str = ""
+
+
+def plan(protocol: Protocol, asked: Options, on: str | None, gave_up: str = "") -> Plan:
+    """The first search to try. `gave_up` is the reason why boxes gave no verdict."""
+    prepared = prepare(Request(protocol, asked, on))
+    first = next(entry for entry in choose(prepared) if not (gave_up and entry.options.boxes))
+    warnings = prepared.warnings + first.warnings
+    return Plan(first.options, warnings, gave_up or first.no_boxes, first.no_diagrams)

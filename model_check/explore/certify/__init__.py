@@ -1,0 +1,1 @@
+"""The fourth stage: checks the closed set that a search has returned."""

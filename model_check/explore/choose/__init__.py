@@ -1,0 +1,16 @@
+"""The second stage: lists the searches to try, from the spec and the options alone.
+
+The list begins with the most reductions that the request allows:
+
+    boxes
+    covering, or breadth-first search with `--eager`
+    breadth-first search that drops no message; it takes turns with diagrams if it grows large
+    the interpreter, with and then without `--eager`
+    the interpreter's second opinion, only after a failed audit
+
+An entry is skipped if it would fail as an earlier one did (`Entry.may_follow`).
+
+- `stage.py`: the list, and the interpreter's entries.
+- `compiled.py`: the entries of the native engine.
+- `entries.py`: what both need to make an entry.
+"""

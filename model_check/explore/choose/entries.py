@@ -1,0 +1,68 @@
+"""Makes an entry of the list, and says why an entry lacks a method that was asked for."""
+
+from __future__ import annotations
+
+import functools
+from dataclasses import replace
+from functools import partial
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.cost import is_costly
+from ionian.model_check.explore.common.stages import Entry, Search
+from ionian.model_check.explore.common.temporal import wanted
+from ionian.model_check.explore.common.time_limit import TimeLimit
+from ionian.model_check.explore.prepare.normal_form.steps import searched
+from ionian.model_check.explore.prepare.reduction.covering import obstacle
+from ionian.model_check.explore.prepare.stage import Prepared
+
+ONE_PROCESS = "--save, --resume and --on ray have no diagrams"
+_SHORT_SAVED_SEARCH = 60.0
+
+
+def entry_of(prepared: Prepared, name: str, search: Search, options: Options) -> Entry:
+    """A search with these options, its form of the spec, and its time limit."""
+    protocol = functools.cache(partial(searched, prepared.protocol, options))
+    # A saved search must get further each time. So a short limit leaves out its preparation, and
+    # the timer interrupts it only within an expensive state.
+    is_short = options.save is not None and (options.max_time or 0) < _SHORT_SAVED_SEARCH
+    is_plain = options.times_preparation and options.save is None
+    limit = TimeLimit(
+        options.max_time,
+        counts_preparation=options.times_preparation and not is_short,
+        interrupts_search=is_plain or is_costly(protocol()),
+    )
+    return Entry(name, search, options, protocol, limit)
+
+
+def state_by_state(prepared: Prepared, name: str, search: Search, options: Options) -> list[Entry]:
+    """A search without covering. If it drops messages, one that drops none follows."""
+    first = entry_of(prepared, name, search, replace(options, cover=False))
+    if options.cover:
+        reason = obstacle(options, prepared.request.on)
+        first = replace(first, warnings=(f"no covering, so more states: {reason}",))
+    if not options.eager:
+        return [first]
+    return [first, entry_of(prepared, name, search, with_all_messages(options))]
+
+
+def with_all_messages(options: Options) -> Options:
+    """The options of a search that drops no message. A folder holds only one kind of search."""
+    return replace(options, eager=False, cover=False, boxes=False, save=None)
+
+
+def why_no_diagrams(prepared: Prepared, options: Options) -> str:
+    """The option that rules diagrams out, in words; empty if there is none."""
+    reasons = (
+        (options.engine != "native", "only the native engine has them"),
+        (options.eager, "they keep all states; add --no-eager"),
+        (options.save or prepared.request.on, ONE_PROCESS),
+        (options.symmetry, "they keep all states; add --no-symmetry"),
+        (options.max_depth is not None, "they take many steps at once; leave --max-depth out"),
+        (options.constraints, "they take many steps at once; leave --constraint out"),
+        (options.refinement, "they check no refinement"),
+        (
+            prepared.request.search or wanted(prepared.protocol, options),
+            "liveness needs single states; choose a --property of safety",
+        ),
+    )
+    return next((reason for applies, reason in reasons if applies), "")

@@ -1,0 +1,33 @@
+"""Reads which search a folder holds, without opening that search."""
+
+from __future__ import annotations
+
+import json
+import zlib
+from pathlib import Path
+from typing import Any
+
+from ionian.model_check.explore.common.contract import Save
+
+
+def asked_of(save: Save) -> dict[str, Any]:
+    """What a folder says about its search; empty if that cannot be read."""
+    try:
+        return read_checked(save.about) or {}
+    except OSError:
+        return {}
+
+
+def is_as_written(save: Save) -> bool:
+    """Whether a folder has a search that needs `Options.as_written` to go on."""
+    asked = asked_of(save)
+    return bool(asked) and not asked.get("respelled")
+
+
+def read_checked(path: Path) -> dict[str, Any] | None:
+    """A JSON file with a checksum; None if the file is missing or damaged."""
+    try:
+        value = dict(json.loads(path.read_bytes()))
+    except (FileNotFoundError, ValueError, TypeError):
+        return None
+    return value if value.pop("crc", None) == zlib.crc32(json.dumps(value).encode()) else None

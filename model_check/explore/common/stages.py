@@ -1,0 +1,155 @@
+"""The records that pass between the stages of `../pipeline.py`, and the interface of a search."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TypeAlias
+
+from ionian.model_check.explore.common.contract import AuditError, Options, Outcome
+from ionian.model_check.explore.common.time_limit import TimeLimit
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import IonianError, Protocol, ir
+
+Claims: TypeAlias = Sequence[ir.Property]
+Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
+"""Names those of some properties that hold for as long as some other invariants do."""
+
+
+class Cause(StrEnum):
+    """Why a search gave no verdict. It decides which searches are still worth trying."""
+
+    METHOD = "method"
+    """The search's method does not suit this spec or scope."""
+    NOT_COMPILABLE = "not_compilable"
+    STUTTER = "stutter"
+    """A property forbids a stuttering step, and dropping dead messages hides such steps."""
+    OLD_FOLDER = "old_folder"
+    """The release that saved the search may have skipped steps."""
+    REJECTED = "rejected"
+    """The certificate was rejected. That proves nothing about the spec."""
+    AUDIT = "audit"
+    """CPython disagrees with the search, so Ionian has a bug."""
+
+
+@dataclass(frozen=True)
+class Violated:
+    """The search claims a violation, which CPython has yet to confirm."""
+
+    outcome: Outcome
+
+
+@dataclass(frozen=True)
+class ClosedSet:
+    """The search claims that no step leaves the states that it kept, and none is a violation."""
+
+    outcome: Outcome
+    audit: Callable[[], None]
+    """Tests the reductions on a sample. Raises AuditError if CPython disagrees."""
+
+
+@dataclass(frozen=True)
+class LimitReached:
+    """A limit or an interrupt has ended the search. `outcome.stopped` names it."""
+
+    outcome: Outcome
+
+
+@dataclass(frozen=True)
+class Unsuited:
+    """The search cannot answer, so the next one must."""
+
+    cause: Cause
+    reason: str
+    warning: str = ""
+    """What to tell the user if a later search answers."""
+    error: IonianError | None = None
+    """What to raise if none does."""
+
+    @classmethod
+    def after_audit(cls, error: AuditError) -> Unsuited:
+        """The ending of a search with which CPython disagrees."""
+        return cls(Cause.AUDIT, error.finding, error.warning, error)
+
+
+Ending: TypeAlias = Violated | ClosedSet | LimitReached | Unsuited
+Search: TypeAlias = Callable[[Protocol, Options], Ending]
+"""The interface of all searches."""
+
+
+@dataclass(frozen=True)
+class Request:
+    """What a caller asks of the pipeline."""
+
+    protocol: Protocol
+    options: Options
+    on: str | None = None
+    """The cluster of machines to search on."""
+    start: Trace | None = None
+    """The run at whose end the search begins."""
+    prover: Prover | None = None
+    search: Search | None = None
+    """The caller's replacement for the plain search. That of liveness also keeps the steps."""
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A search in the list of those to try. Its options name its own reductions."""
+
+    name: str
+    search: Search
+    options: Options
+    protocol: Callable[[], Protocol]
+    """The spec as rewritten for these reductions. It is made on request, as few entries run."""
+    limit: TimeLimit
+    """The time for the search and its certification together."""
+    only_after: Cause | None = None
+    warnings: tuple[str, ...] = ()
+    no_boxes: str = ""
+    """Why this search has no boxes, although the request asks for them."""
+    no_diagrams: str = ""
+
+    def may_follow(self, failures: Sequence[Failure]) -> bool:
+        """Whether this search can succeed where the earlier ones have failed."""
+        causes = {failure.ending.cause for failure in failures}
+        is_due = self.only_after is None or self.only_after in causes
+        return is_due and all(map(self._avoids, failures))
+
+    def _avoids(self, failure: Failure) -> bool:
+        match failure.ending.cause:
+            case Cause.METHOD:
+                return True
+            case Cause.NOT_COMPILABLE:
+                return self.options.engine == "interpreter"
+            case Cause.STUTTER:
+                return not self.options.eager
+            case Cause.OLD_FOLDER:
+                return self.options.save is None
+            case Cause.REJECTED:
+                return _reductions(self.options) < _reductions(failure.entry.options)
+            case Cause.AUDIT:
+                return self.only_after is Cause.AUDIT
+
+
+@dataclass(frozen=True)
+class Failure:
+    """A search that was tried, and why it gave no verdict."""
+
+    entry: Entry
+    ending: Unsuited
+
+
+def error_after(failures: Sequence[Failure]) -> IonianError:
+    """The error for a list of searches of which none has answered."""
+    for failure in reversed(failures):
+        if failure.ending.error is not None:
+            return failure.ending.error
+    reason = failures[-1].ending.reason
+    return EngineError(f"internal error: no search gives a verdict: {reason}; please report it")
+
+
+def _reductions(options: Options) -> int:
+    """Each of these includes the one before it."""
+    return options.eager + options.cover + options.boxes

@@ -1,0 +1,33 @@
+"""The five stages of every `check` and `refine`. Each has a folder of its name."""
+
+from __future__ import annotations
+
+from ionian.model_check.explore.certify.stage import certify
+from ionian.model_check.explore.choose.stage import choose
+from ionian.model_check.explore.common.stages import (
+    ClosedSet,
+    Failure,
+    Request,
+    Unsuited,
+    error_after,
+)
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.confirm.stage import confirm
+from ionian.model_check.explore.prepare.stage import prepare
+from ionian.model_check.explore.search.stage import search
+
+
+def explore(request: Request) -> Result:
+    """Try one search after the other, until one finds a violation, succeeds, or reaches a limit."""
+    prepared = prepare(request)
+    failures: list[Failure] = []
+    for entry in choose(prepared):
+        if not entry.may_follow(failures):
+            continue
+        ending = search(entry, failures)
+        if isinstance(ending, ClosedSet):
+            ending = certify(entry, ending)
+        if not isinstance(ending, Unsuited):
+            return confirm(prepared, entry, ending, failures)
+        failures.append(Failure(entry, ending))
+    raise error_after(failures)

@@ -1,0 +1,67 @@
+"""The searches of the native engine, with the interface `Search`. Importing them loads LLVM."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.stages import Cause, Ending, Search, Unsuited
+from ionian.model_check.explore.prepare.reduction.locality import NotLocal
+from ionian.model_check.explore.search.boxes.journal import for_states
+from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.covering.search import CoveringSearch
+from ionian.model_check.explore.search.diagrams import split
+from ionian.model_check.explore.search.diagrams.search import DiagramSearch
+from ionian.model_check.explore.search.endings import ending_of
+from ionian.spec.language import Protocol
+from ionian.spec.language.errors import is_shipped
+
+
+def breadth_first(protocol: Protocol, options: Options) -> Ending:
+    """Keep a fingerprint of each state, in memory or in the folder of `options.save`."""
+    explorer = SavedExplorer if options.save else Explorer
+    return ending_of(protocol, options, explorer(protocol, options).run())
+
+
+def covering(protocol: Protocol, options: Options) -> Ending:
+    """Leave out the states that only lack messages."""
+    return ending_of(protocol, options, CoveringSearch(protocol, options).run())
+
+
+def boxes(protocol: Protocol, options: Options) -> Ending:
+    """Keep a set of local states for each node."""
+    try:
+        return ending_of(protocol, options, BoxSearch(protocol, options).run())
+    except NotLocal as reason:
+        return _without_boxes(protocol, reason)
+
+
+def after_boxes(search: Search, protocol: Protocol, options: Options) -> Ending:
+    """A search over states. If boxes have filled its folder, it takes one within that."""
+    return search(protocol, replace(options, save=options.save and for_states(options.save)))
+
+
+def diagrams(protocol: Protocol, options: Options) -> Ending:
+    """Keep sets of states as decision diagrams."""
+    try:
+        return ending_of(protocol, options, DiagramSearch(protocol, options).run())
+    except split.Unsuited as reason:
+        return Unsuited(Cause.METHOD, str(reason))
+
+
+def on_ray(protocol: Protocol, options: Options) -> Ending:
+    """Divide the boxes or the states among the machines of a Ray cluster."""
+    from ionian.model_check.explore.search.distributed.on_ray import explore_on_ray  # noqa: PLC0415  # an extra
+
+    try:
+        return ending_of(protocol, options, explore_on_ray(protocol, options))
+    except NotLocal as reason:
+        return _without_boxes(protocol, reason)
+
+
+def _without_boxes(protocol: Protocol, reason: NotLocal) -> Unsuited:
+    warning = f"the search begins again without boxes, which is slower: {reason}"
+    can_be_changed = not is_shipped(protocol.ir.place.file)
+    return Unsuited(Cause.METHOD, str(reason), warning if can_be_changed else "")

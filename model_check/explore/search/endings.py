@@ -1,0 +1,31 @@
+"""Tells from the outcome of a search how that search has ended."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ionian.model_check.explore.common.contract import BY_STUTTER, Options, Outcome
+from ionian.model_check.explore.common.stages import (
+    Cause,
+    ClosedSet,
+    Ending,
+    LimitReached,
+    Unsuited,
+    Violated,
+)
+from ionian.model_check.explore.search.audit.search import audit_search
+from ionian.spec.language import Protocol
+
+
+def ending_of(protocol: Protocol, options: Options, outcome: Outcome) -> Ending:
+    """The ending of a search that has run until it could do no more."""
+    violated = "" if outcome.violation is None else outcome.violation.property
+    if violated.startswith(BY_STUTTER):
+        name = violated.removeprefix(BY_STUTTER)
+        reason = f"it leaves out steps that change nothing, and `{name}` forbids these"
+        return Unsuited(Cause.STUTTER, reason, f"searched without --eager: {reason}")
+    if outcome.violation is not None or outcome.lasso is not None:
+        return Violated(outcome)
+    if outcome.stopped:
+        return LimitReached(outcome)
+    return ClosedSet(outcome, partial(audit_search, protocol, options, outcome))
