@@ -9,11 +9,13 @@ from ionian.spec.language import ir
 from ionian.spec.language.captions import read_caption
 from ionian.spec.language.environment import Environment
 from ionian.spec.language.live.functions import Definition, name_after_super
+from ionian.spec.language.loops import refuse_members_beyond_scope
 from ionian.spec.language.narrowing import after
 from ionian.spec.language.operators import map_form
 from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.source import Source, docstring, without_docstring
 from ionian.spec.language.statements import BodyParser
+from ionian.spec.language.syntax import without_jumps
 from ionian.spec.language.types import (
     MapType,
     RecordType,
@@ -63,7 +65,7 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
             source.error(node, found, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
     _check_shared_maps(definitions, body)
-    return ir.Action(
+    action = ir.Action(
         tree.name,
         tuple(parameters),
         tuple(body),
@@ -71,6 +73,8 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
         source.place(tree),
         _caption(method),
     )
+    refuse_members_beyond_scope(action, definitions.loops_over_sets)
+    return action
 
 
 def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
@@ -136,7 +140,8 @@ def _parameter_names(method: Definition) -> list[str]:
 def action_body(method: Definition, parser: BodyParser) -> list[ir.Statement]:
     """An action's statements. Only a variant may change what the inherited action does."""
     tree, above, env = method.tree, method.above, parser.env
-    statements = without_docstring(tree.body)
+    body = without_jumps(tree.body, ast.Return)
+    statements = without_docstring(body)
     calls = [_plain_call(method, statement) for statement in statements]
     call = next(filter(None, calls), None)
     if call is None:
@@ -148,7 +153,7 @@ def action_body(method: Definition, parser: BodyParser) -> list[ir.Statement]:
                 f"begin with `{form}`, then set only history variables and variables of this "
                 "class; or declare a variant: `class Name(Base, variant=True)`",
             )
-        return list(parser.block(tree.body))
+        return list(parser.block(body))
     at = calls.index(call)
     # The inherited statements are read first, so that their names and rules are those of the base.
     with env.inner():

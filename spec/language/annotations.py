@@ -7,11 +7,14 @@ import builtins
 import dataclasses
 import enum
 import functools
+import typing
+from collections.abc import Callable
 from typing import Any, NoReturn
 
 from ionian.spec.language import values
 from ionian.spec.language.errors import nearest_or
-from ionian.spec.language.source import Source, class_text
+from ionian.spec.language.source import Source, class_text, module_tree, top_level
+from ionian.spec.language.syntax import stored_names
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -23,17 +26,19 @@ from ionian.spec.language.types import (
     SeqType,
     SetType,
     SortType,
+    TupleType,
     Type,
     WindowType,
 )
 from ionian.spec.language.values import Ordered, Position, Sort
 from ionian.spec.language.values.functions import members_of_kind
+from ionian.spec.language.values.tuples import FIELDS
 
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
 _INSTEAD = {
     dict: "Map[K, V]",
-    list: "Seq[Index, T]",
-    tuple: "a @record",
+    list: "Seq[Index, T], with `class Index(Position)`",
+    tuple: "tuple[A, B]",
     set: "Set[T]",
     frozenset: "Set[T]",
 }
@@ -95,9 +100,8 @@ def _channels(source: Source, node: ast.Subscript) -> Type:
 
 def read_type(source: Source, node: ast.expr) -> Type:
     """The type that an annotation denotes; SpecError at its place otherwise."""
+    node = _aliased(source, node)
     match node:
-        case ast.Constant(value=str(text)):
-            return read_type(source, _quoted(source, node, text))
         case (
             ast.BinOp(left=of, op=ast.BitOr(), right=ast.Constant(value=None))
             | ast.BinOp(left=ast.Constant(value=None), op=ast.BitOr(), right=of)
@@ -122,11 +126,38 @@ def read_value_type(source: Source, node: ast.expr) -> Type:
 
     It is any type that a variable may have, or `int` for a plain number.
     """
-    return (
-        INT
-        if isinstance(node, ast.Name) and _resolve(source, node) is int
-        else read_type(source, node)
-    )
+    node = _aliased(source, node)
+    if isinstance(node, ast.Name) and _resolve(source, node) is int:
+        return INT
+    if isinstance(node, ast.Subscript) and _resolve(source, node.value) is tuple:
+        return _tuple(source, node, read_value_type)
+    return read_type(source, node)
+
+
+def _aliased(source: Source, node: ast.expr) -> ast.expr:
+    """The annotation behind a name such as `Stamp = tuple[Term, Index]`, or within quotes."""
+    if isinstance(node, ast.Constant) and isinstance(node.value, str):
+        return _aliased(source, _quoted(source, node, node.value))
+    if not isinstance(node, ast.Name) or not typing.get_args(source.names.get(node.id)):
+        return node
+    values_ = [
+        line.value
+        for line in top_level(module_tree(source.file))
+        if isinstance(line, ast.Assign | ast.AnnAssign) and stored_names(line) == [node.id]
+    ]
+    match values_:
+        case [ast.Subscript() | ast.BinOp() as written]:
+            return written
+    return node
+
+
+def _tuple(source: Source, node: ast.Subscript, read: Callable[[Source, ast.expr], Type]) -> Type:
+    parts = node.slice.elts if isinstance(node.slice, ast.Tuple) else [node.slice]
+    if parts and ast.unparse(parts[-1]) == "...":
+        _refuse(source, node, f"use {_INSTEAD[list]}")
+    if not 0 < len(parts) <= len(FIELDS):
+        _refuse(source, node, f"a tuple has 1 to {len(FIELDS)} values: use a @record")
+    return TupleType.of(read(source, part) for part in parts)
 
 
 def _refuse(source: Source, node: ast.AST, instead: str = _WRITE) -> NoReturn:
@@ -189,9 +220,11 @@ def _option(source: Source, node: ast.expr) -> Type:
 
 def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr) -> Type:
     parts = argument.elts if isinstance(argument, ast.Tuple) else [argument]
-    if head is values.Option:
+    if head is tuple:
+        return _tuple(source, node, _part)
+    if head is values.Option or head is typing.Optional:
         return _option(source, argument)
-    if head is frozenset:
+    if head in (set, frozenset):
         return SetType(_member(source, argument))
     if head in (values.Seq, values.Window) and len(parts) == 2:
         index = read_type(source, parts[0])
@@ -203,7 +236,7 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
             )
         of = _part(source, parts[1])
         return SeqType(index, of) if head is values.Seq else WindowType(index, of)
-    if head is values.Map and len(parts) == 2:
+    if head in (dict, values.Map) and len(parts) == 2:
         return MapType(_map_keys(source, parts[0]), read_type(source, parts[1]))
     if head is values.Channels or head in _FAULTS:
         source.error(node, "channels must be a variable of their own", f"declare it as {_CHANNELS}")
@@ -211,6 +244,7 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
 
 
 def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
+    node = _aliased(source, node)
     parts = [node]
     if (
         isinstance(node, ast.Subscript)

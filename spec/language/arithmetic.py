@@ -9,12 +9,12 @@ element is a number.
 from __future__ import annotations
 
 import ast
+from dataclasses import replace
 from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.annotations import type_of_class
 from ionian.spec.language.binders import Binders
-from ionian.spec.language.operators import REFERENCE
 from ionian.spec.language.source import count
 from ionian.spec.language.types import (
     BOOL,
@@ -23,12 +23,15 @@ from ionian.spec.language.types import (
     SeqType,
     SetType,
     SortType,
+    TupleType,
     Type,
     WindowType,
+    content_of,
     is_ordered,
+    is_undecided,
 )
 
-SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-"}
+SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-", ast.BitXor: "^"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
 
 
@@ -38,6 +41,9 @@ class Arithmetic(Binders):
     def _BinOp(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         if isinstance(expected, SetType) or type(node.op) not in _ARITHMETIC:
             return self._set_operation(node, expected)
+        if isinstance(node.left, ast.List) and isinstance(node.op, ast.Add):
+            rest = self.parse(node.right, expected and content_of(expected))
+            return ir.Concat(type=rest.type, left=self.parse(node.left, rest.type), right=rest)
         left = self.parse_empty(node.left, expected) or self.value(node.left)
         if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
             return self._joined(node, left, left.type)
@@ -61,19 +67,35 @@ class Arithmetic(Binders):
 
     def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         operator = SET_OPERATORS.get(type(node.op))
-        if operator is None:
+        left = self.parse(node.left, expected if isinstance(expected, SetType) else None)
+        left = self._unwrapped(left)
+        if operator is None or not isinstance(left.type, SetType):
+            self._refuse_operator(node, left.type)
+        right = self.parse(node.right, None if is_undecided(left.type) else left.type)
+        left = self.coerce(node.left, left, right.type)
+        found = ir.SetOperation(type=left.type, operator=operator, left=left, right=right)
+        if operator != "^":
+            return found
+        only_left = replace(found, operator="-")
+        only_right = replace(only_left, left=right, right=left)
+        return replace(found, operator="|", left=only_left, right=only_right)
+
+    def _refuse_operator(self, node: ast.BinOp, type_: Type) -> NoReturn:
+        """Refuse an operator that values of a type lack, and name those that they have."""
+        a, b = node.left, node.right
+        of_bools = {
+            ast.BitOr: ast.BoolOp(ast.Or(), [a, b]),
+            ast.BitAnd: ast.BoolOp(ast.And(), [a, b]),
+            ast.BitXor: ast.Compare(a, [ast.NotEq()], [b]),
+        }
+        instead = f"values of type {type_} have no such operator"
+        if isinstance(type_, SetType):
+            instead = "sets have only |, &, - and ^"
+        elif type_ == INT or is_ordered(type_):
             self._refuse_arithmetic(node)
-        left = self.parse(node.left, expected)
-        if not isinstance(left.type, SetType):
-            self.source.error(
-                node,
-                f"`{operator}` combines only sets, got `{ast.unparse(node.left)}` of type "
-                f"{left.type}",
-                REFERENCE,
-            )
-        return ir.SetOperation(
-            type=left.type, operator=operator, left=left, right=self.parse(node.right, left.type)
-        )
+        elif type_ == BOOL and type(node.op) in of_bools:
+            instead = f"write {ast.unparse(of_bools[type(node.op)])}"
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
 
     def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
         self.source.error(
@@ -84,6 +106,8 @@ class Arithmetic(Binders):
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """One sequence after another."""
+        if isinstance(node.right, ast.List | ast.Tuple):
+            return self.appended(left, node.right)
         right = self.parse(node.right, type_)
         return ir.Concat(type=type_, left=left, right=right)
 
@@ -168,7 +192,14 @@ class Arithmetic(Binders):
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
+        if isinstance(argument, ast.ListComp):
+            with self.env.inner():
+                binders = self.binders(argument.generators)
+                one = self.after_evaluating([self.parse(argument.elt)], ir.Const(type=INT, value=1))
+            return ir.Total(type=INT, binders=binders, body=one)
         of = self.value(argument)
+        if isinstance(of.type, TupleType):
+            return self.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(
                 argument,
@@ -181,7 +212,15 @@ class Arithmetic(Binders):
         (argument,) = self._plain_arguments(
             node, 1, "an element of an ordered sort", "int(self.term[n])"
         )
-        return self.number(argument, self.parse(argument))
+        return self._counted(argument)
+
+    def _counted(self, node: ast.expr) -> ir.Expr:
+        """A plain number for `int` or `sum`, which count True as 1."""
+        found = self.parse(node)
+        if found.type != BOOL:
+            return self.number(node, found)
+        one, zero = ir.Const(type=INT, value=1), ir.Const(type=INT, value=0)
+        return ir.Conditional(type=INT, condition=found, then=one, otherwise=zero)
 
     def _plain_arguments(
         self, node: ast.Call, number: int, what: str, example: str
@@ -200,8 +239,8 @@ class Arithmetic(Binders):
         """How many arguments a call has."""
         return count(len(node.args) + len(node.keywords), "argument")
 
-    def _sum(self, node: ast.Call, generator: ast.GeneratorExp) -> ir.Expr:
+    def _sum(self, node: ast.Call, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
         with self.env.inner():
             binders = self.binders(generator.generators)
-            body = self.number(generator.elt, self.parse(generator.elt))
+            body = self._counted(generator.elt)
         return ir.Total(type=INT, binders=binders, body=body)

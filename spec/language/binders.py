@@ -9,14 +9,18 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.annotations import read_type, type_of_class
 from ionian.spec.language.comparisons import Comparisons
 from ionian.spec.language.narrowing import shown
+from ionian.spec.language.tuples import tuple_of
 from ionian.spec.language.types import (
     INT,
+    MapType,
+    NoneType,
     RecordType,
     SeqType,
     SetType,
     SortType,
     Type,
     WindowType,
+    content_of,
 )
 
 
@@ -26,17 +30,41 @@ class Binders(Comparisons):
     # --- sets
 
     def _Set(self, node: ast.Set, expected: Type | None) -> ir.Expr:
-        wanted = expected.of if isinstance(expected, SetType) else None
+        wanted = _member_of(expected)
         elements = [self._element(node.elts[0], wanted)]
         elements += [self.kept(e, elements[0].type) for e in node.elts[1:]]
         return ir.SetExpr(type=SetType(elements[0].type), elements=tuple(elements))
 
-    def _SetComp(self, node: ast.SetComp, expected: Type | None) -> ir.Expr:
-        wanted = expected.of if isinstance(expected, SetType) else None
+    def _SetComp(
+        self, node: ast.SetComp | ast.GeneratorExp | ast.ListComp, expected: Type | None
+    ) -> ir.Expr:
+        wanted = _member_of(expected)
         with self.env.inner():
             binders = self.binders(node.generators)
             element = self._element(node.elt, wanted)
         return ir.SetComprehension(type=SetType(element.type), element=element, binders=binders)
+
+    def _ListComp(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
+        """A selection from a set or a sort has no order and no repetitions, so it is a set."""
+        found = self._SetComp(node, expected)
+        match found:
+            case ir.SetComprehension(element=ir.Name(name=name), binders=[only]) if (
+                name == only.name
+            ):
+                self.convert(node, found.type)
+                return found
+        members = ast.unparse(ast.SetComp(node.elt, node.generators))
+        instead = f"write {members} for a set, or put it directly inside len, sum, min or max"
+        self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
+
+    @staticmethod
+    def generator_over(node: ast.expr) -> ast.GeneratorExp | ast.ListComp:
+        """The `for` inside a call. `max(s)` means `max(x for x in s)`."""
+        if isinstance(node, ast.GeneratorExp | ast.ListComp):
+            return node
+        each = ast.Name("each")
+        each.lineno, each.col_offset = node.lineno, node.col_offset
+        return ast.GeneratorExp(each, [ast.comprehension(each, node, [], 0)])
 
     def _element(self, node: ast.expr, wanted: Type | None) -> ir.Expr:
         """An element of a new set."""
@@ -69,23 +97,48 @@ class Binders(Comparisons):
             pairs := self.fixed.collection(generator.iter)
         ):
             return self.fixed.binders(pairs, generator.target)
-        if not isinstance(generator.target, ast.Name):
-            self.domain(generator.iter)  # its error comes first, as for `TABLE.items()`
-            self.source.error(
-                generator.target,
-                "`for` takes a single name",
-                "name the record, then read its fields: m.term",
-            )
+        if self.called_on_value(generator.iter) in ("items", "values"):
+            return self._through_map(generator.target, generator.iter)
         domain, type_ = self.domain(generator.iter)
-        name = self.env.bind(generator.target.id, type_)
+        target = generator.target
+        is_name = isinstance(target, ast.Name)
+        name = self.env.bind(ast.unparse(target), type_) if is_name else self.env.unique("each")
+        value: ir.Expr = ir.Name(type=type_, name=name)
         if isinstance(domain, ir.IndexDomain) and not _asks_for_indices(generator.iter):
             assert isinstance(domain.sequence.type, (SeqType, WindowType))
-            self.env.entries[name] = ir.At(
-                type=domain.sequence.type.of,
-                sequence=domain.sequence,
-                position=ir.Name(type=type_, name=name),
-            )
+            value = ir.At(type=domain.sequence.type.of, sequence=domain.sequence, position=value)
+            self.env.entries[name] = value
+        if not is_name:
+            self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
+
+    def _bind_parts(self, target: ast.expr, value: ir.Expr) -> None:
+        if isinstance(target, ast.Tuple):
+            value = self.coerce(target, value, content_of(value.type))
+        for name, part in self.unpacked(target, value):
+            if not isinstance(name, ast.Name):
+                self.source.error(name, f"`for` cannot set `{ast.unparse(name)}`", "use a new name")
+            self.env.entries[self.env.bind(name.id, part.type)] = part
+
+    def _through_map(self, target: ast.expr, call: ast.expr) -> list[ir.Binder]:
+        """`for key, value in self.x.items()`, or `for value in self.x.values()`."""
+        assert isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute)
+        if self.fixed.find(call.func.value):
+            self.parse(call)  # raises the error that says how to use a table
+        whole = self.value(call.func.value)
+        if not isinstance(whole.type, MapType):
+            found = f"a value of type {whole.type} has no `.{call.func.attr}()`"
+            self.source.error(call, found, f"write {ast.unparse(call.func.value)}")
+        binders = self.key_binders(whole.type)
+        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
+        value = self.entry_of(whole, keys)
+        if call.func.attr == "items":
+            if not isinstance(target, ast.Tuple) or (keys[1:] and ast.Name is type(target.elts[0])):
+                instead = f"write {'(k, l)' if keys[1:] else 'k'}, value"
+                self.source.error(target, "each key of `.items()` needs a name", instead)
+            value = tuple_of([tuple_of(keys) if keys[1:] else keys[0], value])
+        self._bind_parts(target, value)
+        return list(binders)
 
     def domain(self, node: ast.expr) -> tuple[ir.Domain, Type]:
         """What a bound variable ranges over, and its type."""
@@ -112,7 +165,15 @@ class Binders(Comparisons):
                 f"`for` cannot go through the type `{ast.unparse(node)}`",
                 f"write subsets({ast.unparse(node.slice)})",
             )
-        members = self.parse(node)
+        if isinstance(node, ast.Tuple | ast.List) and node.elts:
+            instead = f"write {ast.unparse(ast.Set(node.elts))}, which has each value once"
+            self.source.error(node, f"`for` cannot go through `{ast.unparse(node)}`", instead)
+        members = self.value(node)
+        if members.type == SetType(NoneType()):
+            self.source.error(node, f"`{ast.unparse(node)}` is always empty", "remove the `for`")
+        if isinstance(members.type, MapType):
+            instead = f"write {members.type.keys[0]} for its keys, or {ast.unparse(node)}.values()"
+            self.source.error(node, "`for` cannot go through a map", instead)
         if isinstance(members.type, SetType):
             return ir.SetDomain(members), members.type.of
         if isinstance(members.type, (SeqType, WindowType)):
@@ -150,9 +211,15 @@ class Binders(Comparisons):
             self.source.error(
                 node,
                 "a spec cannot use `range`",
-                "go through an ordered sort, with a condition: `for i in Index if i <= last`",
+                "go through log.indices(), which count from 1, or through an ordered sort with "
+                "a condition: `for i in Index if i <= last`",
             )
         return None
+
+
+def _member_of(expected: Type | None) -> Type | None:
+    wanted = expected and content_of(expected)
+    return wanted.of if isinstance(wanted, SetType) and wanted.of != NoneType() else None
 
 
 def _asks_for_indices(node: ast.expr) -> bool:

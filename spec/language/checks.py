@@ -35,12 +35,12 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
     if history:
         for action in protocol.actions:
             for binder in action.parameters:
-                if found := _reads(binder.domain, history, set()):
+                if found := _reads(binder.domain, history, {}):
                     raise action.place.error(
                         f"the parameter `{binder.name}` is taken from the history variable "
                         f"`{found}`; {_ACTIONS}"
                     )
-            _check_history(action.body, history, ghost=False, tainted=set())
+            _check_history(action.body, history, ghost=False, tainted={})
 
 
 def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
@@ -65,25 +65,25 @@ def _named(found: str) -> str:
     return f" (`{found}`)" if found else ", through the `if` around it"
 
 
-def _reads(node: object, history: set[str], tainted: set[str]) -> str:
-    """A history variable (or a local computed from one) that an expression reads, empty if none."""
+def _reads(node: object, history: set[str], tainted: dict[str, str]) -> str:
+    """A history variable that an expression reads, also through a local name. Empty if none."""
     for item in ir.walk(node):
         if isinstance(item, ir.Read) and item.variable in history:
             return item.variable
         if isinstance(item, ir.Name) and item.name in tainted:
-            return item.name
+            return tainted[item.name]
     return ""
 
 
 def _check_history(
-    body: tuple[ir.Statement, ...], history: set[str], ghost: bool, tainted: set[str]
+    body: tuple[ir.Statement, ...], history: set[str], ghost: bool, tainted: dict[str, str]
 ) -> None:
     """Walk statements in order; `ghost` inside a branch whose condition reads history."""
     for statement in body:
         match statement:
             case ir.Let(name=name, value=value):
-                if _reads(value, history, tainted):
-                    tainted.add(name)
+                if found := _reads(value, history, tainted):
+                    tainted[name] = found
             case ir.Require(condition=condition):
                 found = _reads(condition, history, tainted)
                 if found or ghost:
@@ -103,15 +103,15 @@ def _check_history(
                     )
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 inner = ghost or bool(_reads(condition, history, tainted))
-                _check_history(then, history, inner, set(tainted))
-                _check_history(otherwise, history, inner, set(tainted))
+                _check_history(then, history, inner, dict(tainted))
+                _check_history(otherwise, history, inner, dict(tainted))
             case ir.ForEach(body=inner_body):
-                _check_history(inner_body, history, ghost, set(tainted))
+                _check_history(inner_body, history, ghost, dict(tainted))
             case ir.Perform(procedure=procedure, arguments=arguments):
                 inner_tainted = {
-                    p
+                    p: read
                     for (p, _), a in zip(procedure.parameters, arguments, strict=True)
-                    if _reads(a, history, tainted)
+                    if (read := _reads(a, history, tainted))
                 }
                 _check_history(procedure.body, history, ghost, inner_tainted)
 

@@ -3,22 +3,31 @@
 from __future__ import annotations
 
 import ast
+from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.annotations import read_type
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.live.functions import name_after_super
 from ionian.spec.language.names import Names
+from ionian.spec.language.syntax import Parsed
+from ionian.spec.language.tuples import parts
 from ionian.spec.language.types import (
     BOOL,
     INT,
     EnumType,
     MapType,
+    NoneType,
     OptionType,
+    RecordType,
     SeqType,
     SetType,
     SortType,
+    TupleType,
     Type,
     WindowType,
+    closure,
+    content_of,
     is_ordered,
 )
 
@@ -30,29 +39,20 @@ class Comparisons(Names):
 
     def _Compare(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
         lefts = [node.left, *node.comparators[:-1]]
-        parts = tuple(
+        tests = tuple(
             self._comparison(node, left, op, right)
             for left, op, right in zip(lefts, node.ops, node.comparators, strict=True)
         )
         return (
-            parts[0] if len(parts) == 1 else ir.Junction(type=BOOL, operator="and", operands=parts)
+            tests[0] if len(tests) == 1 else ir.Junction(type=BOOL, operator="and", operands=tests)
         )
 
     def _comparison(
-        self, node: ast.Compare, left: ast.expr, op: ast.cmpop, right: ast.expr
+        self, node: ast.expr, left: ast.expr, op: ast.cmpop, right: ast.expr
     ) -> ir.Expr:
         place = self.source.place(node)
         if isinstance(op, (ast.Is, ast.IsNot)):
-            if not (isinstance(right, ast.Constant) and right.value is None):
-                self.source.error(node, "`is` compares only with None", "write == instead")
-            option = self.parse(left)
-            if not isinstance(option.type, OptionType):
-                self.source.error(
-                    node,
-                    f"`{ast.unparse(left)}` has type {option.type}, so it is never None",
-                    "remove the comparison, or declare it as an Option",
-                )
-            test: ir.Expr = ir.IsNone(type=BOOL, option=option, place=place)
+            test = self._identity(node, left, right)
             return test if isinstance(op, ast.Is) else ir.Not(type=BOOL, operand=test, place=place)
         if isinstance(op, (ast.In, ast.NotIn)):
             test = self._membership(left, right, place)
@@ -63,16 +63,15 @@ class Comparisons(Names):
         a, b = self._compared(left, right)
         if operator not in ("==", "!="):
             a, b = self._unwrapped(a), self._unwrapped(b)
-            if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
-                # The number may lie beyond the scope.
-                a, b = (self._plain(x) for x in (a, b))
-            ordered = a.type == INT or is_ordered(a.type)
-            if not ordered and not (operator in ("<=", ">=") and isinstance(a.type, SetType)):
-                self.source.error(
-                    node,
-                    f"values of type {a.type} have no order",
-                    "only values of an Ordered sort compare with <; sets compare with <=",
-                )
+        if isinstance(a.type, TupleType):
+            lefts, rights = parts(a), parts(b)
+            return self._tuples(
+                node, [Parsed(e, left) for e in lefts], op, [Parsed(e, right) for e in rights]
+            )
+        if a.type == NoneType() and operator in ("==", "!="):
+            return ir.Const(type=BOOL, value=operator == "==", place=place)
+        if operator not in ("==", "!="):
+            return self._order(node, ir.Compare(type=BOOL, operator=operator, left=a, right=b))
         if ir.is_variable(a) or ir.is_variable(b):
             assert isinstance(a.type, MapType)
             self.source.error(
@@ -81,6 +80,53 @@ class Comparisons(Names):
                 f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})",
             )
         return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
+
+    def _identity(self, node: ast.expr, left: ast.expr, right: ast.expr) -> ir.Expr:
+        """`x is None`, or `role is Role.LEADER`."""
+        if not (isinstance(right, ast.Constant) and right.value is None):
+            type_ = content_of(self.parse(right).type)
+            if type_ != BOOL and not isinstance(type_, EnumType):
+                found = f"`is` cannot compare values of type {type_}"
+                self.source.error(node, found, "write == instead")
+            return self._comparison(node, left, ast.Eq(), right)
+        option = self.parse(left)
+        if option.type == NoneType():
+            return ir.Const(type=BOOL, value=True)
+        if not isinstance(option.type, OptionType):
+            self.source.error(
+                node,
+                f"`{ast.unparse(left)}` has type {option.type}, so it is never None",
+                "remove the comparison, or declare it as an Option",
+            )
+        return ir.IsNone(type=BOOL, option=option, place=self.source.place(node))
+
+    def _order(self, node: ast.expr, test: ir.Compare) -> ir.Expr:
+        """A comparison with `<`, `<=`, `>` or `>=`."""
+        test = replace(test, place=self.source.place(node))
+        a, b = test.left, test.right
+        if isinstance(a.type, SetType):
+            if test.operator in ("<=", ">="):
+                return test
+            both = replace(test, operator=f"{test.operator}="), replace(test, operator="!=")
+            return ir.Junction(type=BOOL, operator="and", operands=both, place=test.place)
+        if a.type != INT and not is_ordered(a.type):
+            found = f"values of type {a.type} have no order"
+            self.source.error(node, found, self.instead_of_order(a.type))
+        if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
+            # The number may lie beyond the scope.
+            return replace(test, left=self._plain(a), right=self._plain(b))
+        return test
+
+    @staticmethod
+    def instead_of_order(type_: Type) -> str:
+        """How to compare values of a type that has no order."""
+        if isinstance(type_, SortType):
+            return f"declare `class {type_}(Ordered)`"
+        if isinstance(type_, RecordType):
+            fields = [f"x.{name}" for name, of in type_.fields if is_ordered(of)]
+            if fields:
+                return f"compare their fields: ({', '.join(fields)})"
+        return "only numbers, elements of an Ordered sort and tuples of these have one"
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
         """Both sides of a comparison.
@@ -108,7 +154,7 @@ class Comparisons(Names):
         )
 
     def _tuples(
-        self, node: ast.Compare, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]
+        self, node: ast.expr, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]
     ) -> ir.Expr:
         """`(time, n) < (other, m)`: the first pair that differs decides."""
         if len(left) != len(right):
@@ -132,15 +178,7 @@ class Comparisons(Names):
             )
         # Python evaluates all values before it compares the first.
         for part in reversed([part for part in (*left, *right) if not self._untyped(part)]):
-            value = self.parse(part)
-            if ir.may_lack_value(value) or ir.may_leave_scope(value):
-                found = ir.LetIn(
-                    type=BOOL,
-                    name=self.env.unique("compared"),
-                    value=value,
-                    body=found,
-                    place=found.place,
-                )
+            found = self.after_evaluating([self.parse(part)], found)
         return found
 
     @staticmethod
@@ -155,41 +193,81 @@ class Comparisons(Names):
     def _membership(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         if fixed := self.fixed.collection(right):
             return self.fixed.contains(fixed, left)
-        if isinstance(left, ast.Tuple):
-            found_text = f"a tuple is compared with the members of `{ast.unparse(right)}`"
-            instead = "name a fixed set of pairs above the class, or use a set of records"
-            self.source.error(left, found_text, instead)
-        if isinstance(right, ast.Tuple):
+        if isinstance(right, ast.Tuple | ast.List):
             return self._among(left, right, place)
         if isinstance(self._global(right), type):
             return self._of_sort(left, right, place)
+        if self.called_on_value(right) in ("indices", "values"):
+            return self._among_entries(left, right)
         try:
-            members = self.parse(right)
+            members = self.value(right)
         except SpecError:
             # No set of the language holds plain numbers, but the test is the same as for a tuple.
             if isinstance(right, ast.Set) and any(self.parse(e).type == INT for e in right.elts):
                 return self._among(left, right, place)
             raise
+        if isinstance(members.type, SeqType | WindowType):
+            return self._among_entries(left, right)
+        if isinstance(members.type, TupleType):
+            return self._among(left, ast.Tuple([Parsed(e, right) for e in parts(members)]), place)
         if not isinstance(members.type, SetType):
             instead = "write a set, or the values: x in (a, b)"
-            if isinstance(members.type, (SeqType, WindowType)):
-                instead = (
-                    f"write any(entry == {ast.unparse(left)} for entry in {ast.unparse(right)})"
-                )
+            if isinstance(members.type, MapType):
+                entry = f"{ast.unparse(right)}[{ast.unparse(left)}]"
+                instead = f"a map has every key: let it hold Options, and write {entry} is not None"
             self.source.error(
                 right,
                 f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}",
                 instead,
             )
+        if not self._is_element(left, members.type.of):
+            return self._among_entries(left, right)
         return ir.Member(
             type=BOOL, element=self.parse(left, members.type.of), set=members, place=place
         )
+
+    def _is_element(self, node: ast.expr, type_: Type) -> bool:
+        """False for what Python can look for among values of a type, but may not be one of them."""
+        if self._untyped(node) or not isinstance(type_, SortType | EnumType | TupleType):
+            return True
+        # This is only a trial, so it must not use up names.
+        taken = set(self.env.taken)
+        found = self.parse(node)
+        self.env.taken &= taken
+        if isinstance(found.type, OptionType):
+            return found in self.env.known
+        return INT not in closure([found.type])
+
+    def called_on_value(self, node: ast.expr) -> str:
+        """The name in a call such as `self.log.indices()`. Empty for a helper, and all else."""
+        match node:
+            case ast.Call(func=ast.Attribute(value=owner, attr=name), args=[], keywords=[]):
+                is_helper = name_after_super(node) or ast.unparse(owner) in self.env.states
+                return "" if is_helper else name
+        return ""
+
+    def _among_entries(self, left: ast.expr, right: ast.expr) -> ir.Expr:
+        """`x in s` as `any(x == each for each in s)`."""
+        value = self.parse(left)
+        each = ast.copy_location(ast.Name("each", ast.Load()), right)
+        with self.env.inner():
+            binders = self.binders([ast.comprehension(each, right, [], 0)])
+            entry = Parsed(self.parse(each), right)
+            same = self._comparison(left, entry, ast.Eq(), Parsed(value, left))
+        found = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same)
+        return self.after_evaluating([value], found)
+
+    def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
+        """See `binders.py`."""
+        raise NotImplementedError
 
     def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         """`n in Node`, which is true unless n is a sum beyond the last element."""
         type_ = read_type(self.source, right)
         if not isinstance(type_, SortType | EnumType):
             self.source.error(right, f"`in` needs a set, got the type {type_}", "remove the test")
+        if not self._is_element(left, type_):
+            return self._among_entries(left, right)
         element = self.parse(left, type_)
         if not type_.ordered:
             return self.after_evaluating([element], ir.Const(type=BOOL, value=True, place=place))
@@ -198,21 +276,17 @@ class Comparisons(Names):
         binders = (ir.Binder(each.name, type_, ir.SortDomain(type_)),)
         return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same, place=place)
 
-    def after_evaluating(self, evaluated: list[ir.Expr], result: ir.Expr) -> ir.Expr:
-        """A condition that Python reaches only if some values exist. A sum may be a key."""
-        for value in reversed(evaluated):
-            if ir.may_lack_value(value) or ir.may_leave_scope(value):
-                name = self.env.unique("compared")
-                result = ir.LetIn(
-                    type=BOOL, name=name, value=value, body=result, place=result.place
-                )
-        return result
-
-    def _among(self, left: ast.expr, right: ast.Tuple | ast.Set, place: ir.Place) -> ir.Expr:
+    def _among(
+        self, left: ast.expr, right: ast.Tuple | ast.List | ast.Set, place: ir.Place
+    ) -> ir.Expr:
         """`x in (a, b)`."""
         if not right.elts:
             self.source.error(right, "`in ()` is always false", "write the values: x in (a, b)")
         pairs = [self._compared(left, choice) for choice in right.elts]
+        if any(isinstance(a.type, TupleType) for a, _ in pairs):
+            equal = tuple(self._comparison(left, left, ast.Eq(), choice) for choice in right.elts)
+            some = ir.Junction(type=BOOL, operator="or", operands=equal, place=place)
+            return self.after_evaluating([choice for _, choice in pairs], some)
         later = [choice for _, choice in pairs[1:]]
         partial = ir.may_lack_value(*later) or ir.may_leave_scope(*later)
         if ir.may_lack_value(*later) and all(choice.type != INT for _, choice in pairs):

@@ -9,6 +9,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.live.functions import Definition
 from ionian.spec.language.narrowing import Known
+from ionian.spec.language.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import Type
 
 
@@ -40,10 +41,12 @@ class Environment:
         self.assigned: set[str] = set()
         """The names that an assignment has set so far, even if their block has ended."""
         self.entries: dict[str, ir.Expr] = {}
-        """The entry that x stands for in `for x in sequence`, by the unique form of x.
+        """The values of the names that the IR does not bind, by their unique forms.
 
-        The loop itself binds a position.
+        For example, `for x in sequence` binds a position, and x is the entry there.
         """
+        self.aliases: dict[str, str] = {}
+        """For a set or a sequence that a local name may share, that name. Keys are source text."""
         self.refused: dict[str, SpecError] = {}
         """Expressions that a refused line would have defined or shown not to be None, as text.
 
@@ -71,6 +74,15 @@ class Environment:
         """Enter a name; returns its unique form in the IR."""
         self.locals[name] = (self.unique(name), type_)
         return self.locals[name][0]
+
+    def bind_parameter(self, name: str, type_: Type) -> list[tuple[str, Type]]:
+        """Enter a helper's parameter. Returns those of the IR: a tuple may need several."""
+        whole = ir.Name(type=type_, name=self.bind(name, type_))
+        if not is_split(type_):
+            return [(whole.name, type_)]
+        value = rebuilt(whole, lambda part: ir.Name(type=part.type, name=self.unique(name)))
+        self.entries[whole.name] = value
+        return [(part.name, part.type) for part in split(value) if isinstance(part, ir.Name)]
 
     def unique(self, name: str) -> str:
         """A form of a name that nothing else in the definition has."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import dataclasses
 import inspect
 from typing import NoReturn
 
@@ -10,10 +11,12 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.annotations import type_of_class
 from ionian.spec.language.choices import enabled
 from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.extrema import Extrema
 from ionian.spec.language.fixed_constants import NAMED_ELEMENTS
-from ionian.spec.language.maps import Maps
-from ionian.spec.language.operators import in_sum
+from ionian.spec.language.operators import SET_METHODS
 from ionian.spec.language.source import count
+from ionian.spec.language.syntax import Parsed
+from ionian.spec.language.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -36,10 +39,12 @@ _OF_PYTHON = ("all", "any", "min", "max", "len", "sum")
 _CALLABLE = (*_OF_PYTHON, "first", "is_quorum", "is_majority", "in_force", "enabled")
 
 
-class ExpressionParser(Maps):
+class ExpressionParser(Extrema):
     """Turns the expressions of one definition into IR."""
 
     def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        if self.source.value_of(node.func) is dataclasses.replace:
+            return self._changed_record(node)
         if isinstance(node.func, ast.Attribute):
             if node.func.attr == "filled" and self._global(node.func.value) is values.Map:
                 return self._filled_map(node, expected)
@@ -71,7 +76,7 @@ class ExpressionParser(Maps):
         if function is values.in_force:
             (rule,) = self._plain_arguments(node, 1, "one rule", 'in_force("vote once per term")')
             return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
-        if function is frozenset:
+        if function in (set, frozenset):
             return self._set_call(node, expected)
         if function is values.Map:
             return self._map_call(node, expected)
@@ -81,10 +86,19 @@ class ExpressionParser(Maps):
             "ionian.spec.language"
         ):
             return self._helper(node, self.definitions.function(function), primed=False)
+        self._refuse_function(node)
+
+    def _refuse_function(self, node: ast.Call) -> NoReturn:
+        given = ", ".join(map(ast.unparse, node.args))
+        same = f"values never change, so they need no copy: write {given}"
+        by_position = "go through the positions, which count from 1: for i in log.indices()"
         fixes = {
-            "set": "write Set() or Set({a, b})",
-            "dict": "write Map({k: value for k in Node})",
-            "list": "write Seq.empty(Index), then .append(entry)",
+            "dict": "write {k: value for k in Node}",
+            "list": same if given else "write []",
+            "tuple": same if given else "write []",
+            "enumerate": by_position,
+            "zip": by_position,
+            "abs": "write max(a, b) - min(a, b) for a distance",
             "next": (
                 "to choose an element, make it a parameter of the action: "
                 "`x: Node`, with require(x in self.s)"
@@ -118,32 +132,36 @@ class ExpressionParser(Maps):
             )
         return ir.IsMajority(type=BOOL, members=self.parse(members, of.type), of=of)
 
-    def _generator(self, node: ast.Call) -> ast.GeneratorExp:
-        """The `for` inside a call. `max(s)` stands for `max(x for x in s)`."""
+    def _generator(self, node: ast.Call) -> ast.GeneratorExp | ast.ListComp:
+        """The `for` inside a call of `all`, `any`, `sum` or `first`."""
+        name = ast.unparse(node.func)
         match node:
-            case ast.Call(func=ast.Name(id="sum" | "min" | "max"), args=[values_], keywords=[]) if (
-                not isinstance(values_, ast.GeneratorExp)
-            ):
-                each = ast.copy_location(ast.Name("each"), values_)
-                return ast.GeneratorExp(each, [ast.comprehension(each, values_, [], 0)])
-        if len(node.args) != 1 or node.keywords or not isinstance(node.args[0], ast.GeneratorExp):
-            name = ast.unparse(node.func)
-            inside = "value" if name in ("sum", "min", "max") else "condition"
-            self.source.error(
-                node,
-                f"`{name}` needs a `for` inside",
-                _FIRST if name == "first" else f"write {name}({inside} for x in some_set)",
-            )
-        return node.args[0]
+            case ast.Call(args=[ast.GeneratorExp() as generator], keywords=[]):
+                return generator
+            case ast.Call(args=[given], keywords=[]) if self._global(node.func) is not values.first:
+                is_of_map = self.called_on_value(given) == "values"
+                if name == "sum" or is_of_map or isinstance(given, ast.ListComp):
+                    return self.generator_over(given)
+        inside = "value" if name == "sum" else "condition"
+        instead = _FIRST if name == "first" else f"write {name}({inside} for x in some_set)"
+        self.source.error(node, f"`{name}` needs a `for` inside", instead)
 
     def _quantifier(self, node: ast.Call, operator: str) -> ir.Expr:
         generator = self._generator(node)
         with self.env.inner():
             binders = self.binders(generator.generators)
             body = self.condition(generator.elt)
-        return ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+        found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+        if isinstance(generator, ast.ListComp):
+            # Python builds the whole list, even if its first entry decides.
+            each = self.after_evaluating([body], ir.Const(type=BOOL, value=True))
+            whole = dataclasses.replace(found, operator="all", body=each)
+            return self.after_evaluating([whole], found)
+        return found
 
-    def _refuse_fixed_order(self, generator: ast.GeneratorExp, reason: str, kind: type) -> None:
+    def _refuse_fixed_order(
+        self, generator: ast.GeneratorExp | ast.ListComp, reason: str, kind: type
+    ) -> None:
         """Refuse to go through a fixed value where the order matters. Python's is not ascending."""
         for loop in generator.generators:
             if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
@@ -191,41 +209,6 @@ class ExpressionParser(Maps):
             return _first_member(binder, binder.type)
         return ir.First(type=OptionType(binder.type), binder=binder)
 
-    def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
-        if node.keywords:
-            self.source.error(
-                node,
-                f"`{operator}` takes no `{node.keywords[0].arg}`",
-                f"write {operator}(...) if any(...) else value, where there may be none",
-            )
-        if len(node.args) == 1:
-            generator = self._generator(node)
-            with self.env.inner():
-                binders = self.binders(generator.generators)
-                body = self.parse(generator.elt)
-                # Python returns a single None without comparing it.
-                body = (
-                    self.coerce(generator.elt, body, body.type.of)
-                    if isinstance(body.type, OptionType)
-                    else body
-                )
-            self._check_order(node, operator, body.type)
-            return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body)
-        a, b = self._plain_arguments(
-            node, 2, "two values", f"{operator}(a, b), or {operator}(self.term[n] for n in Node)"
-        )
-        left, right = map(self._unwrapped, self._alike(a, b, None))
-        self._check_order(node, operator, left.type)
-        return ir.Extremum(type=left.type, operator=operator, left=left, right=right)
-
-    def _check_order(self, node: ast.Call, operator: str, type_: Type) -> None:
-        if type_ != INT and not is_ordered(type_):
-            self.source.error(
-                node,
-                f"`{operator}` cannot compare values of type {type_}",
-                "only an Ordered sort has an order",
-            )
-
     def _set_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         if len(node.args) > 1 or node.keywords:
             self.source.error(
@@ -244,7 +227,20 @@ class ExpressionParser(Maps):
             )
         if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
-        found = self.parse(node.args[0], expected if isinstance(expected, SetType) else None)
+        given = node.args[0]
+        if isinstance(given, ast.GeneratorExp | ast.ListComp):
+            return self._SetComp(given, expected)
+        if isinstance(given, ast.List | ast.Tuple) and given.elts:
+            return self._Set(ast.Set(given.elts), expected)
+        if self.called_on_value(given) in ("values", "indices"):
+            return self._SetComp(self.generator_over(given), None)
+        is_read = isinstance(given, ast.Name | ast.Attribute | ast.Subscript)
+        if is_read and not self.fixed.find(given):
+            found = self.value(given)
+        else:
+            found = self.parse(given, expected if isinstance(expected, SetType) else None)
+        if isinstance(found.type, SeqType | WindowType):
+            return self._SetComp(self.generator_over(given), None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
             self.source.error(
@@ -281,12 +277,8 @@ class ExpressionParser(Maps):
             )
             return self.definitions.named_elements[-1]
         if number is None or number < 0:
-            text = f"{type_}(0) + {in_sum(argument)}"
-            self.source.error(
-                node,
-                f"`{ast.unparse(node)}` does not name an element by its number",
-                f"write {text}",
-            )
+            self.convert(node, type_)
+            return self._element_for(argument, self._counted(argument), type_)
         return self.definitions.element(type_, number, place)
 
     def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
@@ -307,6 +299,20 @@ class ExpressionParser(Maps):
             )
         fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
         return ir.RecordExpr(type=type_, fields=fields)
+
+    def _changed_record(self, node: ast.Call) -> ir.Expr:
+        """`dataclasses.replace(record, field=value)`."""
+        old = self.value(node.args[0]) if len(node.args) == 1 else None
+        if old is None or type(old.type) is not RecordType:
+            self.source.error(node, "`replace` takes one record", "write replace(m, field=value)")
+        changed = {keyword.arg for keyword in node.keywords}
+        kept = [
+            ast.keyword(name, Parsed(ir.Field(type=type_, record=old, name=name), node))
+            for name, type_ in old.type.fields
+            if name not in changed
+        ]
+        call = ast.copy_location(ast.Call(node.func, [], [*kept, *node.keywords]), node)
+        return self.after_evaluating([] if kept else [old], self._record(call, old.type))
 
     def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
         owner = func.value
@@ -334,13 +340,16 @@ class ExpressionParser(Maps):
         sequence = self.value(owner)
         if isinstance(sequence.type, SeqType):
             return self._sequence_operation(node, func.attr, sequence, sequence.type)
+        if isinstance(sequence.type, SetType) and (written := _with_operators(node, func)):
+            return self.parse(written)
         if are_channels(sequence.type):
             self.refuse_use_of_channels(node, owner, sequence.type)
-        instead = (
-            "combine sets with |, & and -"
-            if isinstance(sequence.type, SetType)
-            else "only the protocol and sequences have methods"
-        )
+        instead = "write a method of the protocol that takes the value as a parameter"
+        if isinstance(sequence.type, SetType):
+            instead = "combine sets with |, &, - and ^"
+        if isinstance(sequence.type, MapType):
+            key = ast.unparse(node.args[0]) if node.args else "key"
+            instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
         self.source.error(
             node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
         )
@@ -374,7 +383,7 @@ class ExpressionParser(Maps):
                     type=type_,
                     sequence=sequence,
                     first=self.position(first, type_.index),
-                    last=self.position(last, type_.index),
+                    last=self.position(last, type_.index, least=0),
                 )
             case "splice", [at, other]:
                 return ir.Splice(
@@ -400,19 +409,27 @@ class ExpressionParser(Maps):
                 f"`{helper.name}` returns no value",
                 "call it on a line of its own, in an action",
             )
-        return ir.Call(
-            type=helper.body.type,
-            helper=helper,
-            arguments=self.arguments(node, helper.name, helper.parameters),
-            primed=primed,
-        )
+        arguments, place = self.arguments(node, helper.name), self.source.place(node)
 
-    def arguments(
-        self, node: ast.Call, name: str, parameters: tuple[tuple[str, Type], ...]
-    ) -> tuple[ir.Expr, ...]:
+        def call(body: ir.Expr) -> ir.Expr:
+            called = helper
+            if is_split(helper.body.type):
+                called = self.definitions.generated(dataclasses.replace(helper, body=body))
+            return ir.Call(
+                type=body.type, helper=called, arguments=arguments, primed=primed, place=place
+            )
+
+        return rebuilt(helper.body, call)
+
+    def arguments(self, node: ast.Call, name: str) -> tuple[ir.Expr, ...]:
         """The arguments of a helper's call, in the order of its parameters."""
-        self.check_arguments(node, name, [parameter for parameter, _ in parameters])
-        return tuple(self.kept(a, t) for a, (_, t) in zip(node.args, parameters, strict=True))
+        parameters = self.definitions.signatures[name]
+        given = dict(zip(parameters, node.args, strict=False))
+        given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
+        if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
+            self.check_arguments(node, name, list(parameters))
+        values_ = (self.kept(given[parameter], type_) for parameter, type_ in parameters.items())
+        return tuple(part for value in values_ for part in split(value))
 
     def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
         """Refuse a call unless it has one argument for each parameter, by position."""
@@ -424,6 +441,18 @@ class ExpressionParser(Maps):
                 f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
                 f"write {form}",
             )
+
+
+def _with_operators(call: ast.Call, method: ast.Attribute) -> ast.expr | None:
+    """`a | b` for `a.union(b)`, and so on. None for another method of a set."""
+    if len(call.args) != 1 or call.keywords:
+        return None
+    a, b = method.value, call.args[0]
+    forms: dict[str, ast.expr] = {name: ast.BinOp(a, op, b) for name, op in SET_METHODS.items()}
+    forms["issubset"] = ast.Compare(a, [ast.LtE()], [b])
+    forms["issuperset"] = ast.Compare(a, [ast.GtE()], [b])
+    forms["isdisjoint"] = ast.UnaryOp(ast.Not(), ast.copy_location(forms["intersection"], call))
+    return ast.copy_location(forms[method.attr], call) if method.attr in forms else None
 
 
 def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:

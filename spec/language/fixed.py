@@ -10,6 +10,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from ionian.spec.language import ir
@@ -22,7 +23,10 @@ from ionian.spec.language.fixed_constants import (
     order,
 )
 from ionian.spec.language.live.snapshots import is_fixed
+from ionian.spec.language.syntax import Parsed
 from ionian.spec.language.tables import Row, has_row, value_of_row
+from ionian.spec.language.tuples import parts as parts_of
+from ionian.spec.language.tuples import tuple_of
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -31,10 +35,12 @@ from ionian.spec.language.types import (
     OptionType,
     SetType,
     SortType,
+    TupleType,
     Type,
     is_ordered,
 )
 from ionian.spec.language.values import Map, Ordered, sort_key
+from ionian.spec.language.values.tuples import FIELDS
 
 if TYPE_CHECKING:
     from ionian.spec.language.operators import Operators
@@ -118,6 +124,12 @@ class FixedValues(Constants):
     def value(self, fixed: Fixed, expected: Type | None) -> ir.Expr:
         """A fixed value in the place of any other value."""
         text = ast.unparse(fixed.node)
+        lengths = {len(value) if type(value) is tuple else 0 for _, value in fixed.rows}
+        is_tuple = len(lengths) == 1 and 0 < max(lengths) <= len(FIELDS)
+        if is_tuple and fixed.default is None and not isinstance(expected, SetType):
+            found = tuple_of(self._selected(fixed, itemgetter(i), None) for i in range(*lengths))
+            self.parser.convert(fixed.node, found.type)
+            return found
         if fixed.has(tuple, list, dict):
             wrapper = "Map" if fixed.has(dict) else "Set"
             instead = f"use it with `in`, `for` or [key], or write {wrapper}({text})"
@@ -157,7 +169,11 @@ class FixedValues(Constants):
         # Python can look for a plain set among the members of a set, but not among keys.
         parse = self.parser.kept if fixed.has(dict) else self.parser.parse
         given = map(self.parser.kept, node.elts) if isinstance(node, ast.Tuple) else [parse(node)]
-        return self._has(fixed, tuple(given), node)
+        values = tuple(given)
+        if isinstance(values[0].type, TupleType) and not isinstance(node, ast.Tuple):
+            values = tuple(parts_of(values[0]))
+            node = ast.Tuple([Parsed(value, node) for value in values])
+        return self._has(fixed, values, node)
 
     def _has(self, fixed: Fixed, given: tuple[ir.Expr, ...], node: ast.expr) -> ir.Expr:
         self._note_keys(fixed)

@@ -2,17 +2,24 @@
 
 An `if` that does nothing else becomes one conditional value for each name that all its branches
 set. So such a name is valid below the `if`, and no engine needs a local that is set in two places.
+A name that is set again becomes a new name in the IR.
 """
 
 from __future__ import annotations
 
 import ast
+import copy
+import inspect
 
 from ionian.spec.language import ir
-from ionian.spec.language.choices import enabled
+from ionian.spec.language.annotations import read_value_type
 from ionian.spec.language.expressions import ExpressionParser
+from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.narrowing import after
-from ionian.spec.language.types import NoneType, SetType, Type
+from ionian.spec.language.plain_values import conversion_to
+from ionian.spec.language.syntax import stored_names, written_out
+from ionian.spec.language.tuples import is_split, rebuilt
+from ionian.spec.language.types import SeqType, SetType, Type, closure, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
@@ -22,20 +29,57 @@ class Branch(ast.expr):
 
     _fields = ("value",)
 
-    def __init__(self, others: list[ast.stmt], value: ast.expr) -> None:
-        self.others, self.value = others, value
+    def __init__(self, others: list[ast.stmt], value: ast.expr, site: Site) -> None:
+        self.others, self.value, self.site = others, value, site
+
+
+class Assigned(ast.expr):
+    """The value that an assignment with a tuple or a type gives to one name."""
+
+    _fields = ("value",)
+
+    def __init__(self, name: str, statement: ast.Assign | ast.AnnAssign, value: ast.expr) -> None:
+        self.name, self.statement, self.value = name, statement, value
+        ast.copy_location(self, value)
 
 
 def names_set_by(node: ast.stmt) -> list[str]:
     """The names that a statement sets on every path. Empty if it also does something else."""
     match node:
-        case ast.Assign(targets=[ast.Name(id=name)]):
-            return [name]
+        case (
+            ast.Assign(targets=[target])
+            | ast.AugAssign(target=target)
+            | ast.AnnAssign(target=target, value=ast.expr())
+        ) if _has_only_names(target):
+            return stored_names(target)
         case ast.If(test=test, body=then, orelse=otherwise):
             # Each link of a chain of `elif` asks again, so the rest is read only if it matters.
             if (first := _names_set_in(then)) and not _receives(test):
                 return sorted(first & _names_set_in(otherwise))
     return []
+
+
+def _has_only_names(target: ast.expr) -> bool:
+    if isinstance(target, ast.Tuple):
+        return all(map(_has_only_names, target.elts))
+    return isinstance(target, ast.Name | ast.Starred)
+
+
+def _completed(node: ast.stmt, known: set[str]) -> ast.stmt:
+    """An `if` with `x = x` in each branch that keeps a known name which the other one changes."""
+    if not isinstance(node, ast.If) or not (changed := known.intersection(stored_names(node))):
+        return node
+
+    def branch(body: list[ast.stmt]) -> list[ast.stmt]:
+        found = [_completed(statement, known) for statement in body]
+        for name in sorted(changed.difference(*map(stored_names, body))):
+            same = ast.Assign([ast.Name(name, ast.Store())], ast.Name(name, ast.Load()))
+            found.append(ast.fix_missing_locations(ast.copy_location(same, node)))
+        return found
+
+    whole = copy.copy(node)
+    whole.body, whole.orelse = branch(node.body), branch(node.orelse)
+    return whole
 
 
 def _names_set_in(branch: list[ast.stmt]) -> set[str]:
@@ -59,38 +103,81 @@ def _receives(value: ast.expr) -> bool:
 
 def _sets_to_nothing(node: ast.stmt) -> bool:
     """Such a value has a type only beside that of the other branch."""
-    return isinstance(node, ast.Assign) and ast.unparse(node.value) in ("None", "Set()")
+    return isinstance(node, ast.Assign) and ast.unparse(node.value) in ("None", "Set()", "set()")
 
 
 def _value_of(name: str, node: ast.stmt) -> ast.expr:
     """One expression for the value that a statement gives to a name."""
-    if isinstance(node, ast.Assign):
-        return node.value
+    match node:
+        case ast.Assign(targets=[ast.Name()]):
+            return node.value
+        case ast.AugAssign():
+            return written_out(node).value
+        case ast.Assign(value=value) | ast.AnnAssign(value=ast.expr() as value):
+            return Assigned(name, node, value)
     assert isinstance(node, ast.If)
-    choice = ast.IfExp(node.test, _branch(name, node.body), _branch(name, node.orelse))
+    site = Site.of(node, name)
+    choice = ast.IfExp(node.test, _branch(site, node.body), _branch(site, node.orelse))
     return ast.copy_location(choice, node)
 
 
-def _branch(name: str, body: list[ast.stmt]) -> Branch:
+def _branch(site: Site, body: list[ast.stmt]) -> Branch:
     """Each name gets all the statements, so a search drops the whole `if` as history, or none."""
+    name = site.local
     (own,) = (statement for statement in body if name in names_set_by(statement))
-    if own is body[-1] or _sets_to_nothing(own):
-        found = Branch([each for each in body if each is not own], _value_of(name, own))
+    if _sets_to_nothing(own):
+        found = Branch(body if body[1:] else [], _value_of(name, own), site)
+    elif own is body[-1]:
+        found = Branch(body[:-1], _value_of(name, own), site)
     else:
-        found = Branch(body, ast.copy_location(ast.Name(name), own))
+        found = Branch(body, ast.copy_location(ast.Name(name), own), site)
     return ast.copy_location(found, found.value)
 
 
 class LocalNames(ExpressionParser):
     """Turns assignments to local names into IR."""
 
+    def only_sets_names(self, node: ast.stmt) -> bool:
+        """Whether a statement does nothing but set local names."""
+        return bool(names_set_by(_completed(node, set(self.env.locals))))
+
     def lets(self, node: ast.stmt) -> list[ir.Let]:
         """The IR of a statement that only sets names."""
+        node = _completed(node, set(self.env.locals))
+        self._refuse_shared_change(node)
         texts = {name: _value_of(name, node) for name in names_set_by(node)}
         values = {name: self.named(text) for name, text in texts.items()}
-        lets = {name: self._let(node, name, value) for name, value in values.items()}
-        self.env.plain_sets |= {lets[name].name for name in lets if self._changeable(texts[name])}
-        return list(lets.values())
+        plain = [name for name in texts if self._changeable(texts[name])]
+        lets = [let for name, value in values.items() for let in self._let(node, name, value)]
+        self.env.plain_sets |= {self.env.locals[name][0] for name in plain}
+        for name, text in texts.items():
+            if any(isinstance(t, SetType | SeqType) for t in closure([values[name].type])):
+                for shared in sorted(set(_shared_by(text)) - {name}):
+                    self.env.aliases |= {shared: name, name: shared}
+        return lets
+
+    def _refuse_shared_change(self, node: ast.stmt) -> None:
+        """Refuse `a |= b` for one of Python's own sets, if that may change another name, too."""
+        for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
+            name = ast.unparse(change.target)
+            if name in self.env.aliases and self._changeable(change.target):
+                found = f"`{name}` and `{self.env.aliases[name]}` may be the same set"
+                self.source.error(change, found, f"write {ast.unparse(written_out(change))}")
+            self.source.edits[Site.of(change)] = written_out(change)
+
+    def convert(self, node: ast.expr, type_: Type) -> None:
+        """A name that has another type in each branch is converted after the `if`."""
+        if isinstance(node, Branch):
+            self.source.edits[node.site] = conversion_to(type_)
+        else:
+            super().convert(node, type_)
+
+    def _Assigned(self, node: Assigned, expected: Type | None) -> ir.Expr:
+        if isinstance(node.statement, ast.AnnAssign):
+            return self.kept(node.value, read_value_type(self.source, node.statement.annotation))
+        pairs = self.unpacked(node.statement.targets[0], self.parse(node.value))
+        *replaced, value = (part for name, part in pairs if ast.unparse(name) == node.name)
+        return self.after_evaluating(replaced, value)
 
     def _untyped(self, node: ast.expr) -> bool:
         return super()._untyped(node.value if isinstance(node, Branch) else node)
@@ -102,46 +189,70 @@ class LocalNames(ExpressionParser):
         lets: list[ir.Let] = []
         with self.env.inner():
             for statement in node.others:
-                if (
-                    _sets_to_nothing(statement)
-                    and names_set_by(statement)[0] not in self.env.locals
-                ):
-                    continue
                 lets += self.lets(statement)
                 self.env.known = after(lets, self.env.known)
-            body = (self.kept if node.others else self.named)(node.value, expected)
+            body = self.named(node.value, expected)
+            if node.others and self._changeable(node.value):
+                self.convert(node, body.type)
             if expected is None and body in self.env.known:
                 body = self._unwrapped(body)
-        for let in reversed(lets):
-            body = ir.LetIn(type=body.type, name=let.name, value=let.value, body=body)
-        return body
+        return body if is_undecided(body.type) else ir.below(lets, body)
 
-    def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> ir.Let:
-        if name in self.env.locals:
-            self.source.error(
-                node, f"`{name}` already has a value, which cannot change", "choose another name"
-            )
+    def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> list[ir.Let]:
+        """Give a value a name. None and an empty set get their types where the name is used."""
+        self._check_name(node, name)
+        self.env.assigned.add(name)
+        place = self.source.place(node)
+        if not is_split(value.type) and not is_undecided(value.type):
+            return [ir.Let(name=self.env.bind(name, value.type), value=value, place=place)]
+        lets, named = self.evaluated_once(name, value, place)
+        # This name is not in the IR, so it must not use up one that is.
+        self.env.locals[name] = self.env.unique(f"{name}!"), value.type
+        self.env.entries[self.env.locals[name][0]] = named
+        return lets
+
+    def evaluated_once(
+        self, name: str, value: ir.Expr, place: ir.Place
+    ) -> tuple[list[ir.Let], ir.Expr]:
+        """Statements that evaluate an expression now, and an expression for the result."""
+        lets: list[ir.Let] = []
+
+        def named(part: ir.Expr) -> ir.Expr:
+            if isinstance(part, ir.Const | ir.Name) or is_undecided(part.type):
+                return part
+            lets.append(ir.Let(name=self.env.unique(name), value=part, place=place))
+            return ir.Name(type=part.type, name=lets[-1].name, place=place)
+
+        return lets, rebuilt(value, named)
+
+    def _check_name(self, node: ast.stmt, name: str) -> None:
+        parameters = self.env.method.tree.args.args if self.env.method else []
+        if name in self.env.locals and any(name == parameter.arg for parameter in parameters):
+            found = f"`{name}` is a parameter, which cannot change"
+            self.source.error(node, found, "choose another name")
         # A script may define any name below the class.
         in_file = name in self.source.names and "__reading__" not in vars(
             self.definitions.members.cls
         )
-        # `from ionian import *` must not take this name from a spec that has used it before.
-        in_file = in_file and self.source.names[name] is not enabled
+        # `from ionian import *` must not take names such as `first` from a spec.
+        in_file = in_file and not inspect.isfunction(self.source.names[name])
         if name in self.env.states or in_file or name in _CALLED_BY_NAME:
             self.source.error(
                 node,
                 f"`{name}` already means something else in this file or in Python",
                 "choose another name",
             )
-        if isinstance(value.type, NoneType) or (
-            isinstance(value.type, SetType) and isinstance(value.type.of, NoneType)
-        ):
-            self.source.error(
-                node,
-                f"the type of `{name}` is unknown here",
-                f"write `{ast.unparse(node).partition(' = ')[2]}` directly where you need it",
-            )
-        self.env.assigned.add(name)
-        return ir.Let(
-            name=self.env.bind(name, value.type), value=value, place=self.source.place(node)
-        )
+
+
+def _shared_by(value: ast.expr) -> list[str]:
+    """The local names and variables whose objects an expression may return without a copy."""
+    match value:
+        case ast.Name() | ast.Attribute():
+            return [ast.unparse(value)]
+        case ast.Subscript(value=inner) | Branch(value=inner) | Assigned(value=inner):
+            return _shared_by(inner)
+        case ast.IfExp():
+            return _shared_by(value.body) + _shared_by(value.orelse)
+        case ast.Tuple():
+            return [shared for part in value.elts for shared in _shared_by(part)]
+    return []

@@ -8,11 +8,23 @@ from ionian.spec.language import ir
 from ionian.spec.language.arithmetic import Arithmetic
 from ionian.spec.language.fixed_constants import numbers
 from ionian.spec.language.operators import map_form
-from ionian.spec.language.types import KeyType, MapType, SortType, Type
+from ionian.spec.language.types import KeyType, MapType, SetType, SortType, Type
 
 
 class Maps(Arithmetic):
     """Turns the calls of `Map` into IR."""
+
+    def _DictComp(self, node: ast.DictComp | ast.Dict, expected: Type | None) -> ir.Expr:
+        if isinstance(node, ast.Dict) and not node.keys:
+            form = "set()" if isinstance(expected, SetType) else map_form(expected)
+            self.source.error(node, "`{}` is a dictionary without keys", f"write {form}")
+        call = ast.copy_location(ast.Call(ast.Name("Map"), [node], []), node)
+        found = self._map_call(call, expected)
+        self.convert(node, found.type)
+        return found
+
+    def _Dict(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
+        return self._DictComp(node, expected)
 
     def _map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         match node:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import ast
 import enum
-from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.fixed_constants import number
-from ionian.spec.language.operators import Operators
+from ionian.spec.language.sequences import Sequences
 from ionian.spec.language.source import count
+from ionian.spec.language.tuples import parts, tuple_of
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -20,13 +20,15 @@ from ionian.spec.language.types import (
     NoneType,
     RecordType,
     SeqType,
-    SortType,
+    TupleType,
     Type,
     WindowType,
+    content_of,
 )
+from ionian.spec.language.values.tuples import FIELDS
 
 
-class Names(Operators):
+class Names(Sequences):
     """Turns whatever reads a value into IR."""
 
     def _Constant(self, node: ast.Constant, expected: Type | None) -> ir.Expr:
@@ -113,6 +115,9 @@ class Names(Operators):
                     )
                 return ir.Const(type=type_, value=type_.members.index(node.attr))
         owner_expr = self.value(node.value)
+        if isinstance(owner_expr.type, TupleType):
+            instead = f"write {ast.unparse(node.value)}[0] for its first value"
+            self.source.error(node, f"a tuple has no field `{node.attr}`", instead)
         if isinstance(owner_expr.type, RecordType):
             field_type = owner_expr.type.field_type(node.attr)
             if field_type is None:
@@ -179,59 +184,75 @@ class Names(Operators):
     def _Subscript(self, node: ast.Subscript, expected: Type | None) -> ir.Expr:
         base = self.value(node.value)
         if isinstance(base.type, MapType):
-            keys = self.keys(node.slice, base.type, node)
-            if not isinstance(base, ir.Read) or base.keys:
-                return ir.Entry(type=base.type.value, map=base, keys=keys)
-            return ir.Read(
-                type=base.type.value, variable=base.variable, keys=keys, primed=base.primed
-            )
+            return self.entry_of(base, self.keys(node.slice, base.type, node))
         if isinstance(base.type, (SeqType, WindowType)):
-            if isinstance(node.slice, ast.Slice):
-                self._refuse_slice(node, base)
-            position = self.position(node.slice, base.type.index)
-            return ir.At(type=base.type.of, sequence=base, position=position)
+            return self.subscript_of_sequence(node, base)
+        if isinstance(base.type, TupleType):
+            return self._item(node, base, self.signed_number(node.slice))
         self.source.error(
             node,
             f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries",
             "only maps and sequences have entries: self.x[k]",
         )
 
-    def _refuse_slice(self, node: ast.Subscript, sequence: ir.Expr) -> NoReturn:
-        """Refuse `s[1:]`: positions begin at 1, and Python's slices at 0."""
-        text, slice_ = ast.unparse(node.value), node.slice
-        assert isinstance(slice_, ast.Slice)
-        if not isinstance(sequence.type, SeqType):
-            instead = "use its .indices()"
-        elif slice_.upper is None and self.written_number(slice_.lower or slice_) == 1:
-            instead = f"write {text}.tail for all entries but the first"
+    @staticmethod
+    def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
+        """The entry of a map at some keys."""
+        assert isinstance(whole.type, MapType)
+        type_ = whole.type.value
+        if not isinstance(whole, ir.Read) or whole.keys:
+            return ir.Entry(type=type_, map=whole, keys=keys)
+        return ir.Read(type=type_, variable=whole.variable, keys=keys, primed=whole.primed)
+
+    def _Tuple(self, node: ast.Tuple, expected: Type | None) -> ir.Expr:
+        wanted = expected and content_of(expected)
+        if isinstance(wanted, SeqType):
+            return self._List(node, wanted)
+        if not 0 < len(node.elts) <= len(FIELDS):
+            found = f"a tuple has 1 to {len(FIELDS)} values, got {len(node.elts)}"
+            self.source.error(node, found, "use a @record")
+        if isinstance(wanted, TupleType) and len(wanted.parts) == len(node.elts):
+            whole = tuple_of(map(self.kept, node.elts, wanted.parts))
         else:
-            instead = f"write {text}.part(first, last), with positions that begin at 1"
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
+            whole = tuple_of(map(self.kept, node.elts))
+        self.convert(node, whole.type)
+        return whole
 
-    def position(self, node: ast.expr, index: SortType) -> ir.Expr:
-        """The position in a sequence.
+    def _item(self, node: ast.Subscript, whole: ir.Expr, index: int | None) -> ir.Expr:
+        values = parts(whole)
+        if index is None or not -len(values) <= index < len(values):
+            found = f"`{ast.unparse(node.value)}` is a tuple of {count(len(values), 'value')}"
+            self.source.error(node.slice, found, f"write a number from 0 to {len(values) - 1}")
+        chosen = values.pop(index)
+        is_field = isinstance(chosen, ir.Field) and chosen.record is whole
+        return chosen if is_field else self.after_evaluating(values, chosen)
 
-        Here a number may stand for it, as Python reads the same entry.
-        """
-        number = self.written_number(node)
-        if number is None:
-            return self.parse(node, index)
-        if number < 1:
-            self.source.error(
-                node,
-                f"a sequence has no entry at {number}",
-                "its positions are 1, 2, ... up to .last",
-            )
-        return self.definitions.element(index, number, self.source.place(node))
+    def unpacked(self, target: ast.expr, value: ir.Expr) -> list[tuple[ast.expr, ir.Expr]]:
+        """Each simple target within one such as `a, (b, c)`, with its part of a value."""
+        if not isinstance(target, ast.Tuple):
+            return [(target, value)]
+        value, text = self._unwrapped(value), ast.unparse(target)
+        if not isinstance(value.type, TupleType):
+            instead = "use one name"
+            if isinstance(value.type, RecordType):
+                instead += f", then read its fields: m.{value.type.fields[0][0]}"
+            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        values = parts(value)
+        if len(values) != len(target.elts) or any(isinstance(e, ast.Starred) for e in target.elts):
+            instead = f"write {count(len(values), 'name')}, with _ for a value that is not needed"
+            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        return [pair for pairs in map(self.unpacked, target.elts, values) for pair in pairs]
 
     def keys(self, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
         """The keys between the brackets of a map read or store."""
-        parts = node.elts if isinstance(node, ast.Tuple) else [node]
-        if len(parts) != len(type_.keys):
+        given = node.elts if isinstance(node, ast.Tuple) else [node]
+        if len(given) == 1 < len(type_.keys) and isinstance(self.parse(node).type, TupleType):
+            return tuple(parts(self.parse(node, TupleType.of(type_.keys))))
+        if len(given) != len(type_.keys):
             keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
             self.source.error(
                 whole,
-                f"`{ast.unparse(whole)}` has {count(len(parts), 'key')}",
+                f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
                 f"this map takes {keys}, separated by commas",
             )
-        return tuple(self.parse(part, key) for part, key in zip(parts, type_.keys, strict=True))
+        return tuple(self.parse(part, key) for part, key in zip(given, type_.keys, strict=True))

@@ -39,9 +39,12 @@ from ionian.spec.language.quorum_kinds import DeclaredQuorums
 from ionian.spec.language.signatures import annotation_of, check_signature
 from ionian.spec.language.source import Source, class_text, docstring
 from ionian.spec.language.statements import BodyParser
+from ionian.spec.language.syntax import without_jumps
+from ionian.spec.language.tuples import refuse_unstorable
 from ionian.spec.language.types import (
     BOOL,
     SortType,
+    TupleType,
     Type,
     closure,
 )
@@ -79,6 +82,9 @@ class Definitions:
         self.snapshots: dict[int, Snapshot] = {}
         self.shared_maps: dict[ir.Place, str] = {}
         """The assignments that give a variable a map without a copy, each with the map's name."""
+        self.loops_over_sets: set[ir.Place] = set()
+        self.signatures: dict[str, dict[str, Type]] = {}
+        """The parameters of each helper as they are written, before any tuple is split."""
         self.errors: list[SpecError] = []
         """What the language refuses.
 
@@ -262,10 +268,12 @@ class Definitions:
         is_procedure = isinstance(tree.returns, ast.Constant) and tree.returns.value is None
         states = {arguments[0].arg: False} if method else {}
         env = Environment(states, in_action=True, writable=is_procedure, method=key)
-        parameters = []
-        for argument in arguments[1 if method else 0 :]:
-            type_ = read_value_type(source, annotation_of(source, argument))
-            parameters.append((env.bind(argument.arg, type_), type_))
+        self.signatures[name] = {
+            argument.arg: read_value_type(source, annotation_of(source, argument))
+            for argument in arguments[1 if method else 0 :]
+        }
+        written = self.signatures[name].items()
+        parameters = [each for parameter in written for each in env.bind_parameter(*parameter)]
         doc, place = docstring(tree), source.place(tree)
         if tree.returns is None:
             source.error(
@@ -274,7 +282,7 @@ class Definitions:
                 "add `-> bool` or another type, or `-> None` if it changes variables",
             )
         if is_procedure:
-            body = BodyParser(source, self, env).block(tree.body)
+            body = BodyParser(source, self, env).block(without_jumps(tree.body, ast.Return))
             return ir.Procedure(name, tuple(parameters), body, doc, place)
         expression = BodyParser(source, self, env).value_body(
             tree.body, read_value_type(source, tree.returns), tree
@@ -303,6 +311,8 @@ def read_protocol(cls: type, base: type) -> Reading:
     found = drop_switches(cls, whole)
     types = _types(*found.variables, found.init, *found.actions, *found.properties)
     found = with_sorts(found, types)
+    if any(isinstance(type_, TupleType) for type_ in types):
+        refuse_unstorable((found.init, *found.actions, *found.properties))
     check_protocol(found)
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()

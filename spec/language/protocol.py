@@ -407,6 +407,7 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
         _read(cls)
         clear_caches()
     compare(cls, Protocol, reading_of(cls))
+    reading_of(cls).install_conversions()
     for mapping in cls.ir.refinements:
         refresh(mapping.target)
     if isinstance(protocol, Protocol):
@@ -465,6 +466,7 @@ def _read(cls: type[Protocol]) -> None:
     if not_taken_over(cls) and cls.theorems:
         lost = {p.name for p in reading.whole.properties} - {p.name for p in reading.ir.properties}
         cls.theorems = tuple(name for name in cls.theorems if name not in lost)
+    reading.install_conversions()
     cls.ir, cls.syntax_tree = reading.ir, class_text(cls).tree
     reading.members = members_of(cls)
     type.__setattr__(cls, "__reading__", reading)

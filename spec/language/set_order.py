@@ -28,6 +28,9 @@ class AscendingSet(frozenset[Any]):
     def __and__(self, other: AbstractSet[Any]) -> AscendingSet:
         return AscendingSet(self.intersection(other))
 
+    def __xor__(self, other: AbstractSet[Any]) -> AscendingSet:
+        return AscendingSet(self.symmetric_difference(other))
+
     def __sub__(self, other: AbstractSet[Any]) -> AscendingSet:
         return AscendingSet(self.difference(other))
 

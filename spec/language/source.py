@@ -17,6 +17,7 @@ from typing import Any, NoReturn
 
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.ir import Place
+from ionian.spec.language.live.conversions import Conversion, Site
 
 
 @functools.lru_cache(maxsize=256)
@@ -122,6 +123,8 @@ class Source:
         self.file, self.names = file, names
         self.local = local
         """The names that a function assigns. They hide those of the module in all of its body."""
+        self.edits: dict[Site, Conversion | ast.stmt] = {}
+        """What CPython must convert in a function (`live/conversions.py`)."""
 
     @classmethod
     def of(cls, thing: type | Callable[..., Any]) -> Source:

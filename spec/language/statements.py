@@ -8,32 +8,30 @@ from contextlib import contextmanager
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
-from ionian.spec.language.arithmetic import SET_OPERATORS
-from ionian.spec.language.checks import accesses, order_dependent
 from ionian.spec.language.errors import SpecError, nearest_or
+from ionian.spec.language.helper_bodies import HelperBody
 from ionian.spec.language.inherited import inherited_method
 from ionian.spec.language.live.functions import Definition, name_after_super
 from ionian.spec.language.live.marks import MARKED_HELPERS
-from ionian.spec.language.local_names import LocalNames, names_set_by
-from ionian.spec.language.narrowing import Known, after, shown, unless_read
-from ionian.spec.language.operators import REFERENCE, map_form
+from ionian.spec.language.local_names import names_set_by
+from ionian.spec.language.loops import parse_loop
+from ionian.spec.language.narrowing import Known, after, shown
+from ionian.spec.language.operators import REFERENCE
 from ionian.spec.language.results import PAIRS, side_of, variable_of
 from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
-from ionian.spec.language.source import without_docstring
+from ionian.spec.language.stores import Stores
+from ionian.spec.language.syntax import stored_names
 from ionian.spec.language.types import (
     BOOL,
     MapType,
-    OptionType,
-    RecordType,
     SeqType,
     SetType,
     Type,
     are_channels,
-    is_ordered,
 )
 
 
-class BodyParser(LocalNames):
+class BodyParser(Stores):
     """Turns the statements of one definition into IR."""
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
@@ -49,8 +47,13 @@ class BodyParser(LocalNames):
         found: list[ir.Statement] = []
         for node in nodes:
             with self._noting(node):
+                only_sets_names = self.only_sets_names(node)
                 statements = self._statement(node)
                 self.env.known = after(statements, self.env.known)
+                if isinstance(node, ast.If | ast.For) and not only_sets_names:
+                    # A name that a branch has changed has no single value below it.
+                    for name in stored_names(node):
+                        self.env.locals.pop(name, None)
                 found.extend(statements)
         return found
 
@@ -71,7 +74,7 @@ class BodyParser(LocalNames):
                     ):
                         self.env.refused[ast.unparse(lost)] = error
 
-    def _condition(self, node: ast.expr) -> ir.Expr:
+    def branch_condition(self, node: ast.expr) -> ir.Expr:
         """The condition of an `if`.
 
         If it is refused, the branches are still read for their errors.
@@ -89,26 +92,31 @@ class BodyParser(LocalNames):
                 return self.inherited_statements(call)
             case (
                 ast.Expr(value=ast.Call() as call)
-                | ast.Assign(targets=[ast.Name()], value=ast.Call() as call)
+                | ast.Assign(targets=[ast.Name() | ast.Tuple()], value=ast.Call() as call)
             ) if self._on_channels(call):
                 return self._send_or_receive(node, call)
             case ast.Expr(value=ast.Call() as call):
-                return [self._call_statement(call)]
-            case ast.Assign() | ast.If() if names_set_by(node):
+                return self._change_in_place(node, call) or [self._call_statement(call)]
+            case _ if self.only_sets_names(node):
                 return [*self.lets(node)]
-            case ast.Assign(targets=[target], value=value):
+            case ast.Assign(targets=[ast.Tuple() as targets], value=value):
+                return self._store_each(node, targets, value)
+            case (
+                ast.Assign(targets=[target], value=value)
+                | ast.AnnAssign(target=target, value=ast.expr() as value)
+            ):
                 return [self._store(target, value)]
             case ast.AugAssign():
                 return self._augmented(node)
             case ast.If(test=test, body=body, orelse=orelse):
-                condition = self._condition(test)
+                condition = self.branch_condition(test)
                 then, otherwise = (
                     self.block(body, shown(condition, True)),
                     self.block(orelse, shown(condition, False)),
                 )
                 return [ir.If(condition=condition, then=then, otherwise=otherwise, place=place)]
             case ast.For():
-                return [self._for(node)]
+                return parse_loop(self, node)
             case _:
                 self._refuse_statement(node)
 
@@ -145,16 +153,19 @@ class BodyParser(LocalNames):
             type=BOOL, operator="!=", left=channel, right=ir.EmptySeq(type=queue), place=place
         )
         head, tail = (self._end(channel, queue, which, place) for which in ("head", "tail"))
-        named = (
-            [self._let(node, ast.unparse(node.targets[0]), head)]
-            if isinstance(node, ast.Assign)
-            else []
-        )
+        named = self._receipt(node, head) if isinstance(node, ast.Assign) else []
         return [
             ir.Require(condition=waiting, place=place),
             *named,
             ir.Store(variable=variable, keys=keys, value=tail, place=place),
         ]
+
+    def _receipt(self, node: ast.Assign, message: ir.Expr) -> list[ir.Let]:
+        """Give names to a message from a channel, or to its values."""
+        if not names_set_by(node):
+            self.source.error(node, "`receive` can only set local names", "use new names")
+        pairs = self.unpacked(node.targets[0], message)
+        return [let for name, part in pairs for let in self._let(node, ast.unparse(name), part)]
 
     def _refuse_statement(self, node: ast.stmt) -> NoReturn:
         text = ast.unparse(node).splitlines()[0]
@@ -163,13 +174,12 @@ class BodyParser(LocalNames):
             "Assert": "write a guard instead: require(condition)",
             "Try": "write a guard instead: require(condition)",
             "Raise": "write a guard instead: require(condition)",
-            "Return": "an action returns nothing: remove the line, or use `if` and `else`",
+            "Return": "an action returns no value, and cannot leave a `for`: use `if` and `else`",
             "Global": "declare a variable in the class body of the protocol",
             "With": "an action is atomic: remove the `with`",
-            "AnnAssign": "declare variables in the class body; write local names without a type",
+            "AnnAssign": "give it a value, or remove the line",
             "Assign": "assign to one name or variable on each line",
             "Break": "a `for` visits every element: put an `if` inside it",
-            "Continue": "a `for` visits every element: put an `if` inside it",
             "Delete": "remove an element from a set with `self.x -= {a}`",
             "Import": "import at the top of the file",
             "FunctionDef": "write a method of the protocol",
@@ -192,7 +202,7 @@ class BodyParser(LocalNames):
     def _perform(self, call: ast.Call, procedure: ir.Helper | ir.Procedure) -> ir.Statement:
         if isinstance(procedure, ir.Helper):
             self._refuse_unused_result(call)
-        arguments = self.arguments(call, procedure.name, procedure.parameters)
+        arguments = self.arguments(call, procedure.name)
         return ir.Perform(procedure=procedure, arguments=arguments, place=self.source.place(call))
 
     def _refuse_unused_result(self, call: ast.Call) -> NoReturn:
@@ -250,9 +260,7 @@ class BodyParser(LocalNames):
     ) -> ir.Expr:
         parser, named = self._enter(method, call)
         body = parser.value_body(statements, BOOL, method.tree, is_tested=True)
-        for let in reversed(named):
-            body = ir.LetIn(type=BOOL, name=let.name, value=let.value, body=body, place=let.place)
-        return body
+        return ir.below(named, body)
 
     def _enter(self, method: Definition, call: ast.Call) -> tuple[BodyParser, list[ir.Let]]:
         """A parser for the body of an inherited method, and the locals for its arguments."""
@@ -291,20 +299,20 @@ class BodyParser(LocalNames):
             if fixed := self.fixed.find(call.func.value):
                 self.source.error(call, f"`{fixed.name}` is fixed", "only a variable can change")
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
-            changes = {
-                "add": f"{owner} |= {{{given}}}",
-                "remove": f"{owner} -= {{{given}}}",
-                "discard": f"{owner} -= {{{given}}}",
-            }
-            match self.value(call.func.value).type:
-                case MapType():
+            match self.value(call.func.value).type, call.func.attr:
+                case MapType(), _:
                     instead = f"write {owner}[key] = value"
-                case SetType() if call.func.attr not in changes:
+                case SetType(), "remove":
+                    instead = f"write {owner} -= {{{given}}}"
+                case SetType(), _:
                     instead = f"write {owner} |= other, -= other or &= other"
+                case SeqType(), "pop":
+                    instead = f"write {owner} = {owner}{'.tail' if given == '0' else '[:-1]'}"
+                case SeqType(), "extend":
+                    instead = f"write {owner} += {given}, or assign the result for a window"
                 case _:
-                    instead = (
-                        f"write {changes.get(call.func.attr, f'{owner} = {ast.unparse(call)}')}"
-                    )
+                    self.parse(call)  # raises the error of a method that does not exist
+                    instead = f"write {owner} = {ast.unparse(call)}"
         self.source.error(call, f"`{ast.unparse(call)}` has no effect in an action", instead)
 
     def _require(self, call: ast.Call) -> ir.Statement:
@@ -320,192 +328,6 @@ class BodyParser(LocalNames):
             condition=self.condition(call.args[0]), rule=name, place=self.source.place(call)
         )
 
-    def _target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
-        """A variable or an entry of one, as the target of a store."""
-        base, key = (
-            (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
-        )
-        owned = (
-            isinstance(base, ast.Attribute)
-            and isinstance(base.value, ast.Name)
-            and self.env.states.get(base.value.id) is False
-        )
-        if isinstance(base, ast.Subscript) and isinstance(self.parse(base).type, MapType):
-            self.source.error(
-                target,
-                f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
-                "give the variable two keys: Map[tuple[K, L], T]",
-            )
-        if not owned or not isinstance(base, ast.Attribute):
-            self.source.error(
-                target,
-                f"an action cannot assign to `{ast.unparse(target)}`",
-                self._instead_of(target),
-            )
-        if not self.env.writable:
-            self.source.error(
-                target,
-                "only an action can change a variable",
-                "assign in an action, or in a method that returns None",
-            )
-        read = self._variable(base, False)
-        if isinstance(read, ir.Constant):
-            self.source.error(
-                target,
-                f"`{base.attr}` is a constant, which the scope sets",
-                f"remove this line, and write Scope({base.attr}=...)",
-            )
-        if key is None:
-            return base.attr, (), read.type
-        if not isinstance(read.type, MapType):
-            self.source.error(
-                target,
-                f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to",
-                f"write {ast.unparse(base)} = ...",
-            )
-        return base.attr, self.keys(key, read.type, target), read.type.value
-
-    def _instead_of(self, target: ast.expr) -> str:
-        """What to write instead of an assignment to something that cannot change."""
-        if isinstance(target, ast.Tuple):
-            return (
-                "write a line for each; if one needs the old value of another, name it before: "
-                "old = self.x"
-            )
-        if isinstance(target, ast.Attribute) and isinstance(
-            type_ := self.value(target.value).type, RecordType
-        ):
-            fields = ", ".join(f"{name}=..." for name, _ in type_.fields)
-            return (
-                f"a record does not change: write {ast.unparse(target.value)} = {type_}({fields})"
-            )
-        return "assign to a variable (self.x), to an entry of a map (self.x[k]) or to a new name"
-
-    def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
-        variable, keys, type_ = self._target(target)
-        found = self.kept(value, type_)
-        if (
-            isinstance(type_, MapType)
-            and not keys
-            and (isinstance(value, ast.Name) or self.fixed.find(value))
-        ):
-            self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
-            found = self._entry_by_entry(found, type_)
-        if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
-            # Under CPython the variable would share the map with another value.
-            text = ast.unparse(value)
-            self.source.error(
-                value,
-                f"`{text}` is a whole map, which an action must copy entry by entry",
-                f"write {map_form(type_, text)}",
-            )
-        return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
-
-    def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:
-        """A map in the only form that engines assign to a variable."""
-        if isinstance(whole, ir.MapComprehension):
-            return whole
-        binders = self.key_binders(type_)
-        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
-        entry = ir.Entry(type=type_.value, map=whole, keys=keys, place=whole.place)
-        return ir.MapComprehension(type=type_, binders=binders, value=entry, place=whole.place)
-
-    def _augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
-        place = self.source.place(node)
-        variable, keys, type_ = self._target(node.target)
-        operator = SET_OPERATORS.get(type(node.op))
-        new = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
-        if is_ordered(type_.of if isinstance(type_, OptionType) else type_) or (
-            isinstance(type_, SeqType) and isinstance(node.op, ast.Add)
-        ):
-            return [
-                ir.Store(variable=variable, keys=keys, value=self.parse(new, type_), place=place)
-            ]
-        if operator is None or not isinstance(type_, SetType):
-            longer = f"{ast.unparse(node.target)} = {ast.unparse(new)}"
-            instead = "a set has |=, -= and &=" if isinstance(type_, SetType) else f"write {longer}"
-            self.source.error(
-                node, f"`{ast.unparse(node)}` is not allowed for type {type_}", instead
-            )
-        if isinstance(node.value, ast.Set) and operator != "&":
-            elements = [self.kept(e, type_.of) for e in node.value.elts]
-            # One by one, unless a later element or its key would see what an earlier one has
-            # changed.
-            if len(elements) == 1 or not any(
-                isinstance(item, ir.Read) and item.variable == variable
-                for item in ir.walk_all((*keys, *elements))
-            ):
-                return [
-                    ir.Insert(
-                        variable=variable, keys=keys, element=e, is_further=i > 0, place=place
-                    )
-                    if operator == "|"
-                    else ir.Remove(variable=variable, keys=keys, element=e, place=place)
-                    for i, e in enumerate(elements)
-                ]
-        current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
-        value = ir.SetOperation(
-            type=type_,
-            operator=operator,
-            left=current,
-            right=self.parse(node.value, type_),
-            place=place,
-        )
-        return [ir.Store(variable=variable, keys=keys, value=value, place=place)]
-
-    def _for(self, node: ast.For) -> ir.Statement:
-        if not isinstance(node.target, ast.Name) or node.orelse:
-            self.source.error(
-                node, "`for` takes a single name, and no `else`", "write one `for` inside the other"
-            )
-        if node.target.id in self.env.locals or node.target.id in self.env.states:
-            # Under CPython the name would keep its last value after the loop.
-            self.source.error(
-                node.target,
-                f"`{node.target.id}` already has a value here",
-                "choose another name for the `for`",
-            )
-        generator = ast.comprehension(target=node.target, iter=node.iter, ifs=[], is_async=0)
-        with self.env.inner():
-            (binder,) = self.binders([generator])
-            if not isinstance(binder.domain, ir.SortDomain):
-                self.source.error(
-                    node.iter,
-                    "a `for` in an action goes through a whole sort",
-                    "write `for n in Node:` and an `if` inside it",
-                )
-            # An earlier iteration may have written to any variable.
-            self.env.known = unless_read(self.env.known, set(self.definitions.variables))
-            body = self.block(node.body)
-        for item, own in accesses(body, frozenset({binder.name})):
-            if isinstance(item, ir.Store) and not own:
-                instead = (
-                    f"move the line out of the `for`, or set only the entry of `{node.target.id}`: "
-                    f"self.x[{node.target.id}] = ..."
-                )
-                if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
-                    instead = (
-                        f"add up without a `for`: self.{item.variable} += sum(... "
-                        f"for {node.target.id} in {ast.unparse(node.iter)})"
-                    )
-                self.source.error(
-                    node, f"every pass of this `for` sets the same `{item.variable}`", instead
-                )
-        if met := order_dependent(binder.name, body):
-            entry = (
-                f"use only self.{met}[{node.target.id}] inside it, or "
-                if self.definitions.variables[met].keys
-                else ""
-            )
-            whole = map_form(self.definitions.variables[met].type) if entry else "..."
-            instead = f"{entry}set the whole variable without a `for`: self.{met} = {whole}"
-            self.source.error(
-                node,
-                f"the result of this `for` would depend on its order, because of `{met}`",
-                instead,
-            )
-        return ir.ForEach(binder=binder, body=body, place=self.source.place(node))
-
     def value_body(
         self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
     ) -> ir.Expr:
@@ -513,49 +335,4 @@ class BodyParser(LocalNames):
 
         The result of a property `is_tested`, like the condition of an `if`.
         """
-        nodes = without_docstring(nodes)
-        if not nodes:
-            self.source.error(
-                whole,
-                "a method that returns a value must end with `return` in every branch",
-                "add `return ...`",
-            )
-        node, rest = nodes[0], nodes[1:]
-        match node:
-            case ast.Return(value=ast.expr() as value):
-                if rest:
-                    self.source.error(
-                        rest[0], "this line comes after `return` and never runs", "remove it"
-                    )
-                return self.condition(value) if is_tested else self.kept(value, expected)
-            case ast.Assign() | ast.If() if names_set_by(node):
-                named = self.statements([node])
-                body = self.value_body(rest, expected, whole, is_tested)
-                for let in reversed(named):
-                    assert isinstance(let, ir.Let)
-                    body = ir.LetIn(
-                        type=body.type, name=let.name, value=let.value, body=body, place=let.place
-                    )
-                return body
-            case ast.If(test=test, body=body_nodes, orelse=orelse):
-                condition = self._condition(test)
-                with self.env.inner(shown(condition, True)):
-                    then = self.value_body(body_nodes, expected, node, is_tested)
-                with self.env.inner(shown(condition, False)):
-                    otherwise = self.value_body(
-                        orelse or rest, expected or then.type, whole, is_tested
-                    )
-                return ir.Conditional(
-                    type=then.type,
-                    condition=condition,
-                    then=then,
-                    otherwise=otherwise,
-                    place=self.source.place(node),
-                )
-            case _:
-                self.source.error(
-                    node,
-                    f"`{ast.unparse(node).splitlines()[0]}` is not allowed in a method that "
-                    "returns a value",
-                    "use only local names, `if` and `return`",
-                )
+        return HelperBody(self, expected, whole, is_tested).value(nodes)

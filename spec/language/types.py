@@ -8,11 +8,13 @@ from __future__ import annotations
 import enum
 import functools
 import math
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, TypeAlias
 
 from ionian.spec.language.values import ChannelSlot, Ordered, Position, Sort, elements
+from ionian.spec.language.values.tuples import FIELDS, tuple_class
 
 
 @dataclass(frozen=True)
@@ -92,6 +94,31 @@ class RecordType(Type):
 
 
 @dataclass(frozen=True)
+class TupleType(RecordType):
+    """A tuple. To an engine, it is a record with the fields `first`, `second` and so on."""
+
+    @classmethod
+    def of(cls, parts: Iterable[Type]) -> TupleType:
+        """The type of the tuples with values of these types."""
+        types = tuple(parts)
+        # Brackets leave their mark, so that different types get different names.
+        words = (re.sub(r"\W", "_", str(part).replace(" ", "")) for part in types)
+        fields = tuple(zip(FIELDS[: len(types)], types, strict=True))
+        return cls("_".join(["Tuple", *words]), fields, tuple_class(len(types)))
+
+    @property
+    def parts(self) -> tuple[Type, ...]:
+        """The types of its values."""
+        return tuple(type_ for _, type_ in self.fields)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return TupleType.of, (self.parts,)
+
+    def __str__(self) -> str:
+        return f"tuple[{', '.join(map(str, self.parts))}]"
+
+
+@dataclass(frozen=True)
 class OptionType(Type):
     """`None` or a value of the given type."""
 
@@ -164,6 +191,16 @@ INT = IntType()
 def is_ordered(type_: Type) -> bool:
     """Whether a type is an ordered sort."""
     return isinstance(type_, SortType) and type_.ordered
+
+
+def content_of(type_: Type) -> Type:
+    """T for `Option[T]`, and any other type itself."""
+    return type_.of if isinstance(type_, OptionType) else type_
+
+
+def is_undecided(type_: Type) -> bool:
+    """Whether a type is that of a bare None or an empty set, which fit many types."""
+    return type_ in (NoneType(), SetType(NoneType()))
 
 
 def are_channels(type_: Type) -> bool:

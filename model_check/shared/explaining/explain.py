@@ -21,9 +21,13 @@ from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIAN
 from ionian.spec.language import Protocol, State
 from ionian.spec.language.context import activate
 from ionian.spec.language.errors import shown_place
+from ionian.spec.language.live.conversions import converted
 from ionian.spec.language.live.functions import Definition, name_after_super
 from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.syntax import stored_names
 from ionian.spec.language.values import Undefined, show, sort_key
+
+_EDITS = "__edits__"
 
 
 @dataclass(frozen=True)
@@ -164,16 +168,16 @@ def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
 def _called(focus: Focus) -> tuple[Focus, str] | None:
     """The body and the docstring of the spec's method that the focus calls, if it calls one."""
     match focus.node:
-        case ast.Call(func=ast.Attribute(value=owner, attr=name) as func, args=arguments) if (
-            name_after_super(focus.node) or ast.unparse(owner) in focus.states
-        ):
+        case ast.Call(
+            func=ast.Attribute(value=owner, attr=name) as func, args=arguments, keywords=[]
+        ) if name_after_super(focus.node) or ast.unparse(owner) in focus.states:
             bound = evaluate(func, focus.names)
         case _:
             return None
     cls, code = type(bound.__self__), bound.__func__.__code__
     method = reading_of(cls).methods.get(name)
     if method and name_after_super(focus.node):
-        method = next((each for each in method.chain() if each.code is code), None)
+        method = next((each for each in method.chain() if each.function.__code__ is code), None)
     values = [bound.__self__, *(evaluate(argument, focus.names) for argument in arguments)]
     body = None if method is None else _body(cls, method, values)
     return None if body is None else (body, bound.__doc__ or "")
@@ -184,21 +188,35 @@ def with_super(names: dict[str, Any], owner: type | None, frame: object) -> dict
     return {**names, "super": lambda *_: super(owner, frame)}
 
 
+def with_conversions(names: dict[str, Any], cls: type, file: str) -> dict[str, Any]:
+    """The names for a part of a method, so that it converts plain values as the method does."""
+    sources = (read.source for read in reading_of(cls).definitions() if read.source.file == file)
+    return {**names, _EDITS: {site: e for source in sources for site, e in source.edits.items()}}
+
+
 def _body(cls: type, method: Definition, arguments: list[Any]) -> Focus | None:
     source, tree = method.source, method.tree
     parameters = [a.arg for a in tree.args.args]
     given = dict(zip(parameters, arguments, strict=True))
     states = tuple(n for n, v in given.items() if isinstance(v, cls))
-    names = with_super({**source.names, **given}, method.owner, arguments[0])
+    names = with_super({**source.names, **given, _EDITS: source.edits}, method.owner, arguments[0])
     bound = [n for n in parameters if n not in states]
     defined: dict[str, ast.expr] = {}
     for statement in tree.body:
         match statement:
             case ast.Expr(value=ast.Constant()):
                 continue
-            case ast.Assign(targets=[ast.Name(id=local)], value=value):
+            case ast.Assign(targets=[ast.Name(id=local)], value=value) if local not in (
+                *bound,
+                *defined,
+            ):
                 defined[local] = value
                 names[local] = evaluate(value, names)
+            case ast.Assign(targets=[ast.Tuple() as target], value=value) if (
+                names.keys().isdisjoint(stored_names(target))
+            ) and not name_after_super(value):
+                bound += stored_names(target)
+                names |= _unpacked(target, evaluate(value, names))
             case ast.Return(value=ast.expr() as value):
                 return Focus(value, names, (*bound, *defined), states, source.file, (), defined)
             case _:
@@ -209,7 +227,7 @@ def _body(cls: type, method: Definition, arguments: list[Any]) -> Focus | None:
 def evaluate(node: ast.expr, names: dict[str, Any]) -> Any:
     """The value of a part of the source. `names` has the value of each name in it."""
     # Use one dictionary for globals and locals: generators within the expression see only globals.
-    return eval(_compiled(node), names)
+    return eval(_compiled(converted(node, names.get(_EDITS, {}))), names)
 
 
 @lru_cache(maxsize=1024)
@@ -303,6 +321,13 @@ def _targets(loop: ast.comprehension) -> list[str]:
     return [node.id for node in ast.walk(loop.target) if isinstance(node, ast.Name)]
 
 
+def _unpacked(target: ast.expr, value: Any) -> dict[str, Any]:
+    """The value of each name in a target such as `a, (b, c)`."""
+    if not isinstance(target, ast.Tuple):
+        return {ast.unparse(target): value}
+    return {name: v for part in map(_unpacked, target.elts, value) for name, v in part.items()}
+
+
 def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Focus]:
     """The focus with each binding that passes a comprehension's filters, in order."""
     if not generators:
@@ -314,8 +339,7 @@ def _bindings(generators: list[ast.comprehension], focus: Focus) -> Iterator[Foc
     # Take sets in the order of their elements, not of their hashes. Then the explanation is the
     # same every time.
     for element in sorted(over, key=sort_key) if isinstance(over, frozenset | set) else over:
-        parts = element if isinstance(generator.target, ast.Tuple) else (element,)
-        known = {**focus.names, **dict(zip(names, parts, strict=True))}
+        known = focus.names | _unpacked(generator.target, element)
         inner = replace(focus, names=known, bound=(*focus.bound, *names), given=given)
         if all(evaluate(test, inner.names) for test in generator.ifs):
             yield from _bindings(rest, inner)

@@ -26,6 +26,7 @@ from ionian.model_check.shared.explaining.explain import (
     parts_of,
     reads,
     text_of,
+    with_conversions,
     with_super,
 )
 from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_scope, outcome
@@ -241,7 +242,7 @@ def _explained(protocol: Protocol, step: Step, error: NotEnabled) -> Refusal:
     *_, innermost = _in_spec(protocol, error)
     frame, position = innermost.tb_frame, traceback.extract_tb(innermost, limit=1)[0]
     file = frame.f_code.co_filename
-    names = {**frame.f_globals, **frame.f_locals}
+    names = with_conversions({**frame.f_globals, **frame.f_locals}, type(protocol), file)
     states = tuple(n for n, v in frame.f_locals.items() if isinstance(v, type(protocol)))
     if "__class__" in frame.f_locals and states:
         names = with_super(names, names["__class__"], names[states[0]])

@@ -49,7 +49,8 @@ def unread_history(
     )
     if len(needed) in (0, len(protocol.variables)):
         return ()
-    statements = [found for action in protocol.actions for found in _statements(action.body, {})]
+    actions = (protocol.init, *protocol.actions)
+    statements = [found for action in actions for found in _statements(action.body, {})]
     while more := {
         name
         for statement, read in statements
@@ -166,16 +167,28 @@ def _statements(
     """All statements, also inner ones.
 
     Each has the variables that its own expressions read, directly or through local `names`.
+    A line such as `self.a, self.b = x, y` has become several statements, but CPython can only skip
+    it as a whole. So each of those counts as reading all that the line reads or changes.
     """
-    for statement in body:
-        own = [part for part in ir.children(statement) if isinstance(part, ir.Expr)]
-        used = (
-            item.name
-            for part in own
-            for item in ir.walk(part, into_helpers=False)
-            if isinstance(item, ir.Name)
-        )
-        read = set[str]().union(*map(_needs, own), *(names.get(name, ()) for name in used))
+    for place, group in itertools.groupby(body, key=lambda statement: statement.place):
+        line, shared = tuple(group), set[str]()
+        if line[1:] and place is not ir.NOWHERE:
+            shared = _read_by(line, names).union(*map(ir.written, line))
+        yield from _statements_of_line(line, shared, names)
+
+
+def _read_by(nodes: tuple[object, ...], names: dict[str, set[str]]) -> set[str]:
+    items = (item for node in nodes for item in ir.walk(node, into_helpers=False))
+    used = (names.get(item.name, ()) for item in items if isinstance(item, ir.Name))
+    return ir.reads(*nodes).union(*used)
+
+
+def _statements_of_line(
+    line: tuple[ir.Statement, ...], shared: set[str], names: dict[str, set[str]]
+) -> Iterator[tuple[ir.Statement, set[str]]]:
+    for statement in line:
+        own = tuple(part for part in ir.children(statement) if isinstance(part, ir.Expr))
+        read = shared | _read_by(own, names)
         yield statement, read
         if isinstance(statement, ir.Let):
             names[statement.name] = read

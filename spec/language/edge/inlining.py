@@ -38,9 +38,10 @@ def with_parts(node: N, change: Callable[[Any], Any]) -> N:
 class Inliner:
     """Inlines calls within one definition, and keeps its names unique."""
 
-    def __init__(self, definition: object) -> None:
+    def __init__(self, definition: object, taken: set[str] | None = None) -> None:
         named = ir.Name | ir.Binder | ir.Let | ir.LetIn
-        self._taken = {n.name for n in ir.walk(definition, False) if isinstance(n, named)}
+        self._taken = set() if taken is None else taken
+        self._taken |= {n.name for n in ir.walk(definition, False) if isinstance(n, named)}
 
     def fresh(self, name: str) -> str:
         """A form of a name that nothing else in the definition has."""

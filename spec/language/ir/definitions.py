@@ -5,6 +5,7 @@ A protocol defines variables, actions, properties and refinement mappings.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from ionian.spec.language.ir.expressions import (
@@ -15,6 +16,7 @@ from ionian.spec.language.ir.expressions import (
     Constant,
     Expr,
     Helper,
+    LetIn,
     Node,
     Place,
     QuorumDomain,
@@ -52,6 +54,13 @@ class Let(Statement):
 
     name: str
     value: Expr
+
+
+def below(lets: Sequence[Let], body: Expr) -> Expr:
+    """An expression below some local names."""
+    for let in reversed(lets):
+        body = LetIn(type=body.type, name=let.name, value=let.value, body=body, place=let.place)
+    return body
 
 
 class Store(Statement):

@@ -12,8 +12,10 @@ from typing import Any
 
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.ir import Place
+from ionian.spec.language.live.conversions import converted, written_code
 from ionian.spec.language.live.marks import Mark
 from ionian.spec.language.source import Source, first_line, read_text, tree_of_text
+from ionian.spec.language.syntax import stored_names
 
 ABSENT = object()
 """The value of a name that a module or class does not have."""
@@ -60,6 +62,7 @@ class Definition:
 
     def compiled(self, tree: ast.FunctionDef, owner: type) -> FunctionType:
         """Compile a changed copy of the tree as a method of a class. This uses the copy up."""
+        tree = converted(tree, self.source.edits)
         tree.decorator_list, tree.returns = [], None
         for argument in tree.args.args:
             argument.annotation = None
@@ -93,7 +96,7 @@ def name_after_super(node: ast.AST) -> str:
 
 def read_function(function: FunctionType, name: str) -> Definition:
     """The definition of a function. Raises SpecError if it has none that the parser can read."""
-    code, place = function.__code__, place_of(function)
+    code, place = written_code(function), place_of(function)
     if code.co_name == "<lambda>":
         raise place.error(f"`{name}` is a lambda, which has no types; write it with `def`")
     if set(code.co_freevars) - {"__class__"}:
@@ -162,6 +165,11 @@ def _names_in(body: tuple[ast.stmt, ...]) -> tuple[frozenset[str], frozenset[str
         match node:
             case ast.Name(id=name):
                 used.add(name)
-            case ast.For(target=ast.Name(id=name)) | ast.Assign(targets=[ast.Name(id=name)]):
-                assigned.add(name)
+            case (
+                ast.For(target=target)
+                | ast.Assign(targets=[target])
+                | ast.AnnAssign(target=target)
+                | ast.AugAssign(target=target)
+            ):
+                assigned.update(stored_names(target))
     return frozenset(used), frozenset(assigned)

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 from ionian.spec.language import ir
 from ionian.spec.language.ir import Helper, Property
+from ionian.spec.language.live.conversions import install, written_code
 from ionian.spec.language.live.functions import ABSENT, Definition
 from ionian.spec.language.live.snapshots import Snapshot
 from ionian.spec.language.types import Type
@@ -43,6 +44,12 @@ class Reading:
         for method in self.methods.values():
             yield from method.chain()
 
+    def install_conversions(self) -> None:
+        """Make CPython convert plain values wherever the parser has."""
+        for read in self.definitions():
+            if read.source.edits:
+                install(read.function, read.tree, read.source.edits)
+
     def is_outdated(self, cls: type) -> bool:
         """Whether something that the parser has read was replaced since."""
         if list(map(id, members_of(cls))) != list(map(id, self.members)):
@@ -51,7 +58,7 @@ class Reading:
             return True
         for read in self.definitions():
             names = read.source.names
-            if read.function.__code__ is not read.code:
+            if written_code(read.function) is not read.code:
                 return True
             if any(names.get(name, ABSENT) is not value for name, value in read.seen.items()):
                 return True

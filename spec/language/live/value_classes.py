@@ -11,7 +11,7 @@ from types import FunctionType, MemberDescriptorType
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.ir import Place
 from ionian.spec.language.source import find_class_text
-from ionian.spec.language.types import EnumType, RecordType, SortType, Type
+from ionian.spec.language.types import EnumType, RecordType, SortType, TupleType, Type
 
 _OF_ALL = ("eq", "ne", "getattribute")
 _OF_NUMBERS = ("add", "sub", "mul", "floordiv", "mod")
@@ -29,6 +29,8 @@ _TRUSTED_MODULES = (
 def compare_types(types: list[Type], protocol: Place) -> None:
     """Raise SpecError if a class would not behave as its type says."""
     for type_ in types:
+        if isinstance(type_, TupleType):
+            continue  # its class is not the user's
         if isinstance(type_, SortType | EnumType | RecordType):
             _refuse_overrides(type_.cls, _fixed(type_), protocol)
             _refuse_overrides(type(type_.cls), _FIXED_IN_METACLASSES, protocol)

@@ -13,6 +13,7 @@ from types import BuiltinFunctionType, FunctionType
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.live.bytecode import is_compiled_from, refuse_stale_bytecode
+from ionian.spec.language.live.conversions import written_code
 from ionian.spec.language.live.functions import ABSENT, Definition, place_of
 from ionian.spec.language.live.marks import PROGRESS_KINDS, is_generated, mark_of, mark_within
 from ionian.spec.language.live.reading import Reading
@@ -20,7 +21,7 @@ from ionian.spec.language.live.value_classes import compare_types
 from ionian.spec.language.source import find_class_text
 
 _HOOKS = ("__getattribute__", "__setattr__")
-_BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "bool", "frozenset", "super")
+_BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "bool", "set", "frozenset", "super")
 
 
 def compare(cls: type, base: type, reading: Reading) -> None:
@@ -166,7 +167,7 @@ def _kinds(protocol: ir.ProtocolIR) -> dict[str, str]:
 
 
 def _compare_code(definition: Definition) -> None:
-    code, name = definition.function.__code__, definition.tree.name
+    code, name = written_code(definition.function), definition.tree.name
     if definition.kind == "lane":
         return
     if code.co_flags & inspect.CO_GENERATOR:

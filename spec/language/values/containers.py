@@ -11,7 +11,7 @@ import functools
 import itertools
 import math
 from collections.abc import Iterator, Mapping
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, overload
 
 from ionian.spec.language.context import active
 from ionian.spec.language.errors import EmptyChannel
@@ -129,6 +129,10 @@ class Map(Queues, Generic[K, V]):
         """Entries in the order of the keys."""
         return list(self._data.items())
 
+    def values(self) -> list[V]:
+        """The values in the order of the keys."""
+        return [value for _, value in self.items()]
+
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Map) and self._data == other._data
 
@@ -242,11 +246,23 @@ class _Positioned(Generic[I, T]):
         start = int(self.after) + 1
         return list(map(self.index, range(start, start + len(self.entries))))
 
-    def __getitem__(self, position: I) -> T:
+    @overload
+    def __getitem__(self, position: int) -> T: ...
+
+    @overload
+    def __getitem__(self, position: slice) -> Seq[I, T]: ...
+
+    def __getitem__(self, position: int | slice) -> T | Seq[I, T]:
+        if isinstance(position, slice):
+            if any(end is not None and end >= 0 for end in (position.start, position.stop)):
+                raise TypeError("positions count from 1, so write .part(first, last) for a slice")
+            return Seq(self.index, 0, tuple(self.entries)[position])
         offset = int(position) - int(self.after) - 1
-        if not 0 <= offset < len(self.entries):
-            raise Undefined(f"no entry at position {position!r} of {self!r}")
-        return self.entries[offset]
+        if 0 <= offset < len(self.entries):
+            return self.entries[offset]
+        if -len(self.entries) <= position < 0:
+            return self.entries[len(self.entries) + position]
+        raise Undefined(f"no entry at position {position!r} of {self!r}")
 
     def __eq__(self, other: object) -> bool:
         return (

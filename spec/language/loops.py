@@ -1,0 +1,145 @@
+"""Parses the `for` statements of actions. Their order must not matter.
+
+Engines know one loop: it goes through a sort, and each pass changes its own entries. A loop over a
+set of elements becomes such a loop with an `if` inside. Any other is taken apart (`gathering.py`).
+"""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ionian.spec.language import ir
+from ionian.spec.language.checks import accesses, order_dependent
+from ionian.spec.language.edge.flow import Flow
+from ionian.spec.language.edge.inlining import Inliner
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.gathering import gathered
+from ionian.spec.language.live.conversions import Site
+from ionian.spec.language.narrowing import unless_read
+from ionian.spec.language.operators import map_form
+from ionian.spec.language.plain_values import ASCENDING
+from ionian.spec.language.syntax import stored_names, without_jumps
+from ionian.spec.language.types import BOOL, KeyType, SetType
+
+if TYPE_CHECKING:
+    from ionian.spec.language.statements import BodyParser
+
+
+def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
+    """Bind the names of a `for` statement, in an action or in a helper."""
+    source, env = parser.source, parser.env
+    if node.orelse:
+        source.error(node, "a `for` takes no `else`", "move its lines below the `for`")
+    for name in stored_names(node.target):
+        if name != "_" and (name in env.locals or name in env.states):
+            # Under CPython the name would keep its last value after the loop.
+            found = f"`{name}` already has a value here"
+            source.error(node.target, found, "choose another name for the `for`")
+    for name in stored_names(node):
+        if name != "_" and name in env.locals:
+            each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
+            instead = f"compute it at once: {name} = sum({each}), or the same with max, any or set"
+            source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
+    binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
+    if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
+        source.edits[Site.of(node.iter)] = ASCENDING
+    return binders
+
+
+def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
+    """The statements for a `for` in an action."""
+    env, place = parser.env, parser.source.place(node)
+    with env.inner():
+        binders = loop_binders(parser, node)
+        # A name such as the `v` in `for k, v in x.items()` keeps its value if x changes.
+        names = (env.locals[name][0] for name in stored_names(node.target))
+        lets = [
+            ir.Let(name=name, value=env.entries.pop(name), place=place)
+            for name in names
+            if isinstance(env.entries.get(name), ir.Read)
+        ]
+        # An earlier iteration may have written to any variable.
+        env.known = unless_read(env.known, set(parser.definitions.variables))
+        body = (*lets, *parser.block(without_jumps(node.body, ast.Continue)))
+    if not all(isinstance(binder.domain, ir.SortDomain) for binder in binders):
+        parser.definitions.loops_over_sets.add(place)
+    binder = binders[0]
+    error = _error_of_order(parser, node, binder, body)
+    is_element = isinstance(binder.type, KeyType) or binder.type == BOOL
+    reads_entries = isinstance(env.entries.get(binder.name), ir.At)
+    if is_element and len(binders) == 1 and not reads_entries and error is None:
+        return _through_sort(parser, ir.ForEach(binder=binder, body=body, place=place))
+    found = gathered(binders, body, Inliner((), env.taken), place)
+    if found is not None:
+        parser.definitions.loops_over_sets.add(place)
+        return found
+    if error and is_element and not reads_entries:
+        raise error
+    each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
+    instead = f"set each variable once, from max(... {each}), any(...) or a set comprehension"
+    parser.source.error(node, "the result of this `for` may depend on its order", instead)
+
+
+def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
+    """A loop over some elements, as one over their sort."""
+    binder, place = loop.binder, loop.place
+    if isinstance(binder.domain, ir.SortDomain) and not binder.filters:
+        return [loop]
+    members: ir.Expr
+    if isinstance(binder.domain, ir.SetDomain):
+        members = binder.domain.set
+    else:
+        each = ir.Name(type=binder.type, name=parser.env.unique("each"))
+        binders = (replace(binder, name=each.name),)
+        members = ir.SetComprehension(type=SetType(each.type), element=each, binders=binders)
+    before = []
+    if ir.reads(members) & ir.written(loop) or ir.may_lack_value(members):
+        # Python evaluates the set once, before the first pass.
+        before.append(ir.Let(name=parser.env.unique("members"), value=members, place=place))
+        members = ir.Name(type=members.type, name=before[0].name, place=place)
+    element = ir.Name(type=binder.type, name=binder.name, place=place)
+    test = ir.Member(type=BOOL, element=element, set=members, place=place)
+    body = (ir.If(condition=test, then=loop.body, otherwise=(), place=place),)
+    whole = replace(binder, domain=ir.SortDomain(binder.type))
+    return [*before, replace(loop, binder=whole, body=body)]
+
+
+def _error_of_order(
+    parser: BodyParser, node: ast.For, binder: ir.Binder, body: tuple[ir.Statement, ...]
+) -> SpecError | None:
+    """The error for a loop in which one pass may see or undo what another does."""
+    name, place = stored_names(node.target)[0], parser.source.place(node)
+    for item, own in accesses(body, frozenset({binder.name})):
+        if isinstance(item, ir.Store) and not own:
+            instead = (
+                f"move the line out of the `for`, or set only the entry of `{name}`: "
+                f"self.x[{name}] = ..."
+            )
+            if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
+                each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
+                instead = f"add up without a `for`: self.{item.variable} += sum(... {each})"
+            found = f"every pass of this `for` sets the same `{item.variable}`"
+            return place.error(f"{found}; {instead}")
+    met = order_dependent(binder.name, body)
+    if met is None:
+        return None
+    variable = parser.definitions.variables[met]
+    whole = map_form(variable.type) if variable.keys else "..."
+    found = f"the result of this `for` would depend on its order, because of `{met}`"
+    instead = f"read it into a local name above the `for`, or set it at once: self.{met} = {whole}"
+    return place.error(f"{found}; {instead}")
+
+
+def refuse_members_beyond_scope(action: ir.Action, loops: set[ir.Place]) -> None:
+    """Raise SpecError if a loop may visit an element that its sort lacks. Engines would skip it."""
+    if not loops or not ir.may_leave_scope(action):
+        return
+    flow = Flow(action, frozenset())
+    for node in ir.walk_all(flow.body):
+        # The parser has made the tests that have the place of the whole loop.
+        is_made = isinstance(node, ir.Member | ir.Compare) and node.place in loops
+        if is_made and isinstance(node, ir.Expr) and any(map(flow.exceeds, ir.children(node))):
+            found = "this `for` uses a sum as its element or as a key, which may exceed the scope"
+            raise node.place.error(f"{found}; go through the sort, with an `if` inside the `for`")

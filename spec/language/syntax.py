@@ -1,0 +1,74 @@
+"""Rewrites statements into simpler ones of the same meaning, before they are parsed."""
+
+from __future__ import annotations
+
+import ast
+import copy
+
+from ionian.spec.language import ir
+
+
+class Parsed(ast.expr):
+    """A part of the expression `value` that has no text of its own, such as a value of a tuple."""
+
+    _fields = ("value",)
+
+    def __init__(self, expr: ir.Expr, value: ast.expr) -> None:
+        self.expr, self.value = expr, value
+        ast.copy_location(self, value)
+
+
+def without_jumps(body: list[ast.stmt], jump: type[ast.Return | ast.Continue]) -> list[ast.stmt]:
+    """A body without an early `return` or `continue`. What it skips moves to the other branch."""
+    for position, statement in enumerate(body):
+        if not _may_jump(statement, jump):
+            continue
+        if not isinstance(statement, ast.If):
+            return body[:position]
+        rest, choice = body[position + 1 :], copy.copy(statement)
+        choice.body = without_jumps(statement.body + rest, jump)
+        choice.orelse = without_jumps(statement.orelse + rest, jump)
+        return [*body[:position], choice]
+    return body
+
+
+def _may_jump(statement: ast.stmt, jump: type[ast.stmt]) -> bool:
+    match statement:
+        case ast.If(body=then, orelse=otherwise):
+            return any(_may_jump(inner, jump) for inner in (*then, *otherwise))
+        case ast.Continue() | ast.Return(value=None | ast.Constant(value=None)):
+            return isinstance(statement, jump)
+    return False
+
+
+def always_returns(body: list[ast.stmt]) -> bool:
+    """Whether no path reaches the end of some statements."""
+    return any(
+        isinstance(s, ast.Return)
+        or (isinstance(s, ast.If) and always_returns(s.body) and always_returns(s.orelse))
+        for s in body
+    )
+
+
+def written_out(statement: ast.AugAssign) -> ast.Assign:
+    """`x = x + y` for `x += y`."""
+    value = ast.BinOp(used_as(statement.target, ast.Load()), statement.op, statement.value)
+    assignment = ast.Assign([statement.target], ast.copy_location(value, statement))
+    return ast.copy_location(assignment, statement)
+
+
+def used_as(node: ast.expr, context: ast.expr_context) -> ast.expr:
+    """A name, a field or an entry as a value to read, or as the target of an assignment."""
+    found = copy.copy(node)
+    if isinstance(found, ast.Name | ast.Attribute | ast.Subscript):
+        found.ctx = context
+    return found
+
+
+def stored_names(node: ast.AST) -> list[str]:
+    """The local names that a statement or a target sets. Those of comprehensions are not local."""
+    if isinstance(node, ast.Name):
+        return [node.id] if isinstance(getattr(node, "ctx", None), ast.Store) else []
+    if isinstance(node, ast.comprehension):
+        return []
+    return [name for part in ast.iter_child_nodes(node) for name in stored_names(part)]
