@@ -52,11 +52,19 @@ class _Refusals(symbolic.Steps):
         """The formula that a guard refuses the step. The end of a sort refuses none."""
         offered = [*map(is_offered, action.parameters), *_fitting(self.universe, action.parameters)]
         self._found = [self.formulas.holds(each, frame, False, None) for each in offered]
+        loops = tuple(node for node in ir.walk(action) if isinstance(node, ir.ForEach))
+        for guard in (node for node in ir.walk_all(loops) if isinstance(node, ir.Require)):
+            found = "a proof of liveness cannot use a guard inside a `for`"
+            raise guard.place.error(f"{found}; write require(all(...)) above the `for`")
         self.block(body_of(self.universe.protocol, action), symbolic.Path(frame, Ground()))
         return fold_or(self._found)
 
     def effect(self, statement: ir.Statement, path: symbolic.Path) -> list[symbolic.Path]:
         if isinstance(statement, ir.Require) and statement.rule not in self.formulas.without:
+            if path.ground.has_functions:
+                # Such a function would have to differ for each choice of the arguments.
+                found = "a proof of liveness cannot use this guard after a change of a whole map"
+                raise statement.place.error(f"{found}; put the guards before the changes")
             for refused in self._assume(statement.condition, False, path.fork()):
                 self._found.append(fold_and(refused.facts))
         return super().effect(statement, path)

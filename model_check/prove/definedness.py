@@ -148,6 +148,8 @@ class Definedness:
             case ir.Slice(sequence=sequence, after=after, last=last):
                 held, low, high = entries(sequence), term(after), term(last)
                 return fold_not(fold_and([le(held.after, low), le(low, high), le(high, held.last)]))
+            case ir.Part(sequence=sequence, last=last):
+                return lt(entries(sequence).last, term(last))
             case ir.Splice(sequence=sequence, at=at, window=window):
                 held, new, cut = entries(sequence), entries(window), term(at)
                 # A gap: a position lies between the sequence's end and the cut.

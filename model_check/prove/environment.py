@@ -5,7 +5,8 @@ It holds the meaning of names in a state, known facts about constants, and names
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
@@ -22,7 +23,7 @@ from ionian.model_check.prove.sorts import (
     le,
     lt,
 )
-from ionian.model_check.prove.values import Related, Scalar, Value
+from ionian.model_check.prove.values import Related, Scalar, Value, mentions
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, SeqType, SetType, WindowType
 
@@ -116,10 +117,31 @@ class Ground:
     facts: list[z3.BoolRef] = field(default_factory=list)
     named: dict[tuple[str, int], tuple[z3.ExprRef, z3.ExprRef]] = field(default_factory=dict)
     goal: bool = False
+    turns: tuple[z3.ExprRef, ...] = ()
+    """The elements of the loops around a statement. A name may differ for each of them."""
+    has_functions: bool = False
+    """Whether some name does."""
+
+    @contextmanager
+    def within_loop(self, *turns: z3.ExprRef) -> Iterator[None]:
+        """The part in which some constants mean any elements of their sorts."""
+        outer, self.turns = self.turns, (*self.turns, *turns)
+        try:
+            yield
+        finally:
+            self.turns = outer
+
+    def for_each(self, turns: Sequence[z3.ExprRef], name: z3.ExprRef) -> z3.ExprRef:
+        """A new constant as a function of the elements of some loops."""
+        if not turns:
+            return name
+        self.has_functions = True
+        sorts = (term.sort() for term in (*turns, name))
+        return z3.Function(name.decl().name(), *sorts)(*turns)
 
     def copy(self, goal: bool = False) -> Ground:
         """A copy for a longer path, or for a goal."""
-        return Ground(list(self.facts), dict(self.named), goal)
+        return Ground(list(self.facts), dict(self.named), goal, self.turns, self.has_functions)
 
 
 class Naming:
@@ -145,9 +167,13 @@ class Naming:
         if held is not None:
             return held[1]
         term = self.universe.fresh(sort, kind)
+        fact = facts(term)
+        if turns := [turn for turn in self._known.turns if mentions(fact, turn)]:
+            constant, term = term, self._known.for_each(turns, term)
+            fact = forall(turns, z3.substitute(fact, (constant, term)))
         # Keep the key. Z3 would otherwise reuse its number for another term.
         self._known.named[kind, key.get_id()] = (key, term)
-        self._known.facts.append(facts(term))
+        self._known.facts.append(fact)
         if self.ground is None:
             self._variables.append(term)
         return term

@@ -24,6 +24,7 @@ from ionian.model_check.prove.extremes import (
     ring_step,
     wraps_in_ring,
 )
+from ionian.model_check.prove.sequences import new_sequence
 from ionian.model_check.prove.sorts import (
     FALSE,
     Universe,
@@ -36,7 +37,6 @@ from ionian.model_check.prove.sorts import (
     is_interned,
     le,
     lt,
-    same,
     signed,
 )
 from ionian.model_check.prove.values import (
@@ -61,11 +61,9 @@ from ionian.spec.language.types import (
     EnumType,
     OptionType,
     RecordType,
-    SeqType,
     SetType,
     SortType,
     Type,
-    WindowType,
 )
 
 V = TypeVar("V", bound=Value)
@@ -409,7 +407,7 @@ class Formulas(Comparisons):
                 found = frame.names[name]
                 assert not isinstance(found, Later)
                 if isinstance(found, Lookup):
-                    self.refuse(expr, f"`{name}` as a whole map")
+                    self.refuse(expr, "a parameter as a whole map")
                 return found
             case ir.Entry(map=whole, keys=keys):
                 named, where = frame.unfold(whole)
@@ -450,8 +448,8 @@ class Formulas(Comparisons):
                 return self.value_as(Optional, option, frame, naming).value
             case ir.RecordExpr():
                 return self._record(expr, frame, naming)
-            case ir.Append() | ir.Slice() | ir.Splice() | ir.Extend():
-                return self._sequence(expr, frame, naming)
+            case ir.Append() | ir.Slice() | ir.Splice() | ir.Extend() | ir.Part():
+                return new_sequence(self, expr, frame, naming)
             case ir.SetExpr() | ir.SetOperation() | ir.SetComprehension():
                 assert isinstance(expr.type, SetType)
                 return self._made_set(expr, expr.type, frame, naming)
@@ -491,6 +489,8 @@ class Formulas(Comparisons):
                 return self._extreme(expr, frame, naming)
             case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
                 return self._in_ring(step, type_, frame, naming)
+            case ir.First():
+                self.refuse(expr, "`first` anywhere but in `name = first(...)` of an action")
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}` here")
 
@@ -543,48 +543,11 @@ class Formulas(Comparisons):
         if naming.ground is None:
             self.refuse(expr, f"a {type_} made outside an action")
         made = self.universe.fresh(self.universe.sort(type_), type_.name.lower())
+        made = naming.ground.for_each(naming.ground.turns, made)
         for name, held in self.signature.record(type_, made).fields.items():
-            naming.ground.facts.append(self._equal(held, fields[name], True, naming))
+            fact = self._equal(held, fields[name], True, naming)
+            naming.ground.facts.append(forall(naming.ground.turns, fact))
         return Scalar(type_, made)
-
-    def _sequence(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Entries:
-        type_ = expr.type
-        assert isinstance(type_, (SeqType, WindowType))
-        match expr:
-            case ir.Append(sequence=sequence, entry=entry):
-                old, added = (
-                    self.value_as(Entries, sequence, frame, naming),
-                    self.value(entry, frame, naming),
-                )
-                last = naming.after(old.last)
-                return Entries(
-                    type_, old.after, last, lambda i: choose(same(i, last), added, old.at(i))
-                )
-            case ir.Slice(sequence=sequence, after=after, last=last_expr):
-                old = self.value_as(Entries, sequence, frame, naming)
-                low, high = self.term(after, frame, naming), self.term(last_expr, frame, naming)
-                # An axiom says that no window ends before it begins. This must also hold in a
-                # branch that is not taken.
-                return Entries(type_, low, fold_if(le(low, high), high, low), old.at)
-            case ir.Splice(sequence=sequence, at=at, window=window):
-                old, new = (
-                    self.value_as(Entries, sequence, frame, naming),
-                    self.value_as(Entries, window, frame, naming),
-                )
-                cut = self.term(at, frame, naming)
-                return Entries(
-                    type_, old.after, new.last, lambda i: choose(lt(i, cut), old.at(i), new.at(i))
-                )
-            case ir.Extend(sequence=sequence, window=window):
-                old, new = (
-                    self.value_as(Entries, sequence, frame, naming),
-                    self.value_as(Entries, window, frame, naming),
-                )
-                last = fold_if(le(old.last, new.last), new.last, old.last)
-                return Entries(
-                    type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i))
-                )
-        raise AssertionError(expr)
 
 
 def _only_filters(made: ir.Expr, binder: ir.Binder) -> bool:

@@ -103,6 +103,9 @@ def _refuse_counting(nodes: list[object]) -> None:
             _refuse("`subsets`", node.place)
     in_rings = {id(number) for step in map(ring_step, nodes) if step for number in step.numbers}
     uncounted = in_rings | {id(test.size) for test in map(ir.emptiness, nodes) if test}
+    for node in nodes:
+        if isinstance(node, ir.Part) and node.first == ir.Const(type=node.first.type, value=1):
+            uncounted |= {id(node), id(node.first)}  # a prefix keeps its positions
     nodes = [node for node in nodes if id(node) not in uncounted and not is_of_a_sort(node)]
     for node in nodes:
         if isinstance(node, ir.Shift) and ir.wraps_around(node):

@@ -273,6 +273,8 @@ class Abstraction:
             case ir.Store() | ir.Insert() | ir.Remove() | ir.ForEach():
                 known = ground if ground is not None else Ground()
                 (end,) = self.steps.effect(statement, Path(frame, known))
+                if ground is None:
+                    self.steps.stays(statement, frame, known)  # its guards may need names, too
                 if ground is None and known.facts:
                     self.formulas.refuse(
                         statement,

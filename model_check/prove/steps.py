@@ -22,6 +22,7 @@ from ionian.model_check.prove.sort_ends import body_of, in_scope
 from ionian.model_check.prove.sorts import (
     FALSE,
     TRUE,
+    exists,
     fold_and,
     fold_if,
     fold_not,
@@ -36,6 +37,7 @@ from ionian.model_check.prove.values import (
     Record,
     Related,
     Scalar,
+    Shape,
     Value,
     anything,
     choose,
@@ -47,6 +49,7 @@ from ionian.spec.language.checks import accesses
 from ionian.spec.language.edge.steps import history_checks
 from ionian.spec.language.types import BOOL, MapType, OptionType, SetType, SortType
 
+_Entries = Callable[[tuple[z3.ExprRef, ...]], Value]
 Demand = Callable[[ir.Within], ir.Expr | None]
 """What a statement `Within` is taken to demand, if anything."""
 
@@ -165,21 +168,18 @@ class Steps:
         ground: Ground,
         demand: Demand = lambda check: check.condition,
     ) -> z3.BoolRef:
-        """The condition that a statement `Within` passes, or all those in a loop."""
+        """The condition that a statement `Within` passes, or all those and all guards in a loop."""
         if isinstance(statement, ir.Within) and (condition := demand(statement)):
             return self.formulas.exact(condition, frame, Naming(self.universe, ground))
         if not isinstance(statement, ir.ForEach):
             return TRUE
-        if not any(isinstance(node, ir.Within) for node in ir.walk(statement)):
+        if not any(isinstance(node, ir.Within | ir.Require) for node in ir.walk(statement)):
             return TRUE
-        binder, known = statement.binder, len(ground.facts)
+        binder = statement.binder
         turn = self.universe.fresh(self.universe.sort(binder.type), binder.name)
         inner = frame.bind(binder.name, Scalar(binder.type, turn))
-        each = self._body_stays(statement.body, inner, ground, demand)
-        if any(mentions(fact, turn) for fact in ground.facts[known:]):
-            self.formulas.refuse(
-                statement.body[0], f"a value that must be named for each `{binder.name}`"
-            )
+        with ground.within_loop(turn):
+            each = self._body_stays(statement.body, inner, ground, demand)
         if not mentions(each, turn):
             return each
         return forall([turn], fold_or([fold_not(self.universe.inside(turn)), each]))
@@ -190,6 +190,12 @@ class Steps:
         parts = []
         for statement in body:
             parts.append(self.stays(statement, frame, ground, demand))
+            if isinstance(statement, ir.Require) and statement.rule not in self.formulas.without:
+                naming = Naming(self.universe, ground)
+                parts.append(self.formulas.exact(statement.condition, frame, naming))
+            if isinstance(statement, ir.Perform):
+                inner = frame.enter(statement.procedure, statement.arguments)
+                parts.append(self._body_stays(statement.procedure.body, inner, ground, demand))
             if isinstance(statement, ir.If):
                 test = self.formulas.exact(
                     statement.condition, frame, Naming(self.universe, ground)
@@ -240,8 +246,8 @@ class Steps:
                 }
                 inner = replace(path, frame=replace(path.frame, names=names))
                 return [self._leave(path, p) for p in self.block(procedure.body, inner)]
-            case ir.ForEach(binder=binder, body=body):
-                return [self._for_each(binder, body, path)]
+            case ir.ForEach():
+                return [path.store(self._for_each(statement, path.frame, path.ground))]
             case ir.Store() | ir.Insert() | ir.Remove():
                 return [path.store(self.stored(statement, path.frame, path.ground))]
         self.formulas.refuse(statement, f"`{type(statement).__name__}`")
@@ -316,9 +322,7 @@ class Steps:
         """The variable's new value at any keys."""
         formulas, naming = self.formulas, Naming(self.universe, ground)
         if isinstance(statement, ir.Store) and isinstance(statement.value, ir.MapComprehension):
-            return {
-                statement.variable: lambda keys: self._entry_of_map(statement.value, keys, frame)
-            }
+            return {statement.variable: self._whole_map(statement.value, frame, ground)}
         keys = tuple(formulas.term(k, frame, naming) for k in statement.keys)
         old = frame.state.get(statement.variable)
         if isinstance(statement, ir.Store):
@@ -358,57 +362,79 @@ class Steps:
             case _:
                 return self._settled(value, naming)
 
-    def _entry_of_map(self, expr: ir.Expr, keys: tuple[z3.ExprRef, ...], frame: Frame) -> Value:
-        assert isinstance(expr, ir.MapComprehension)
-        inner = frame
-        for binder, key in zip(expr.binders, keys, strict=True):
-            inner = inner.bind(binder.name, Scalar(binder.type, key))
-        # The keys may be bound. A name would then stand for one value, but there is one for each
-        # key.
-        naming = Naming(self.universe, None)
-        found = self.formulas.value(expr.value, inner, naming)
-        if naming.open:
-            self.formulas.refuse(
-                expr, f"a value that must be named for each {expr.binders[0].type}"
-            )
-        return found
+    def _whole_map(self, expr: ir.MapComprehension, frame: Frame, ground: Ground) -> _Entries:
+        """The entries of a new map."""
+        universe = self.universe
 
-    def _for_each(self, binder: ir.Binder, body: tuple[ir.Statement, ...], path: Path) -> Path:
-        """Take all iterations of a loop at once.
+        def entry(keys: tuple[z3.ExprRef, ...], naming: Naming) -> Value:
+            inner = frame
+            for binder, key in zip(expr.binders, keys, strict=True):
+                inner = inner.bind(binder.name, Scalar(binder.type, key))
+            return self.formulas.value(expr.value, inner, naming)
+
+        def any_keys() -> tuple[z3.ExprRef, ...]:
+            return tuple(universe.fresh(universe.sort(b.type), b.name) for b in expr.binders)
+
+        def unnamed(keys: tuple[z3.ExprRef, ...]) -> Value:
+            naming = Naming(universe, None)
+            found = entry(keys, naming)
+            assert not naming.open
+            return found
+
+        # The trial must not renumber the constants of queries that recorded hints belong to.
+        with universe.names_from(sys.maxsize):
+            entry(any_keys(), trial := Naming(universe, None))
+        if not trial.open:
+            return unnamed
+        turns = any_keys()
+        with ground.within_loop(*turns):
+            general = entry(turns, Naming(universe, ground))
+
+        def at(keys: tuple[z3.ExprRef, ...]) -> Value:
+            found = general
+            for turn, key in zip(turns, keys, strict=True):
+                found = replace_term(found, turn, key)
+            return found
+
+        return at
+
+    def _for_each(self, loop: ir.ForEach, frame: Frame, ground: Ground) -> State:
+        """The variables that a loop changes, after all its iterations at once.
 
         The body runs for one element, and each entry is read at its own key.
         """
-        universe = self.universe
+        universe, binder = self.universe, loop.binder
         turn = universe.fresh(universe.sort(binder.type), binder.name)
-        known = len(path.facts)
-        inner = path.frame.bind(binder.name, Scalar(binder.type, turn))
-        after = self._merged(body, inner, path.ground)
-        if any(mentions(fact, turn) for fact in path.facts[known:]):
-            self.formulas.refuse(body[0], f"a value that must be named for each `{binder.name}`")
-        positions = self._key_positions(body, binder.name)
+        with ground.within_loop(turn):
+            inner = frame.bind(binder.name, Scalar(binder.type, turn))
+            after = self._merged(loop.body, inner, ground)
 
         def entry(variable: str, position: int, asked: tuple[z3.ExprRef, ...]) -> Value:
             own = (*asked[:position], turn, *asked[position + 1 :])
             return replace_term(after[variable](own), turn, asked[position])
 
-        return path.store({v: functools.partial(entry, v, p) for v, p in positions.items()})
+        found: dict[str, _Entries] = {}
+        grown = {node.variable for node in ir.walk(loop) if isinstance(node, ir.Insert)}
+        for name, positions in _key_positions(loop).items():
+            if positions:
+                found[name] = functools.partial(entry, name, min(positions))
+            else:
+                found[name] = functools.partial(self._shared_set, after[name], turn, name in grown)
+        return found
 
-    def _key_positions(self, body: tuple[ir.Statement, ...], name: str) -> dict[str, int]:
-        """Where the loop's element stands in the key of each variable that the body changes.
+    def _shared_set(
+        self, after: _Entries, turn: z3.ExprRef, grows: bool, keys: tuple[z3.ExprRef, ...]
+    ) -> Value:
+        """A set to which all iterations add, or from which all remove. No sort is empty."""
+        each, inside = after(keys), self.universe.inside(turn)
+        assert isinstance(each, Members)
 
-        It must stand at this position in every change.
-        """
-        found: dict[str, set[int]] = {}
-        for item, own in accesses(body, frozenset({name})):
-            if not isinstance(item, ir.Read):
-                found[item.variable] = found.get(item.variable, own) & own
-                if not found[item.variable]:
-                    self.formulas.refuse(
-                        item,
-                        f"a `for` that changes `{item.variable}`, but not with `{name}` at one "
-                        "position of the key,",
-                    )
-        return {variable: min(positions) for variable, positions in found.items()}
+        def has(shape: Shape, columns: tuple[z3.ExprRef, ...]) -> z3.BoolRef:
+            if grows:
+                return exists([turn], fold_and([inside, each.has(shape, columns)]))
+            return forall([turn], fold_or([fold_not(inside), each.has(shape, columns)]))
+
+        return Members(each.type, has)
 
     def _merged(self, body: tuple[ir.Statement, ...], frame: Frame, ground: Ground) -> State:
         """The state after statements. Branches are joined by conditions within the values."""
@@ -433,18 +459,27 @@ class Steps:
                     )
                 case ir.Let():
                     frame = self._behind(statement, frame, ground)
-                case ir.Within():
-                    pass
+                case ir.ForEach():
+                    frame = frame.store(self._for_each(statement, frame, ground))
+                case ir.Within() | ir.Require():
+                    pass  # see `stays`
                 case _:
                     self.formulas.refuse(statement, f"`{type(statement).__name__}` within a `for`")
         return frame.state
+
+
+def _key_positions(loop: ir.ForEach) -> dict[str, set[int]]:
+    """For each variable that a loop changes: where all those keys have the loop's element."""
+    found: dict[str, set[int]] = {}
+    for item, own in accesses(loop.body, frozenset({loop.binder.name})):
+        if not isinstance(item, ir.Read):
+            found[item.variable] = found.get(item.variable, own) & own
+    return found
 
 
 def _is_harmless(statement: ir.Statement) -> bool:
     return not ir.may_lack_value(statement) and not ir.may_leave_scope(statement)
 
 
-def _join(
-    test: z3.BoolRef, a: State, b: State, variable: str
-) -> Callable[[tuple[z3.ExprRef, ...]], Value]:
+def _join(test: z3.BoolRef, a: State, b: State, variable: str) -> _Entries:
     return lambda keys: choose(test, a[variable](keys), b[variable](keys))

@@ -8,6 +8,7 @@ from itertools import combinations
 
 from ionian.model_check.prove.counting import monotonicity
 from ionian.model_check.prove.history import counters_of_their_own, idle_history
+from ionian.model_check.prove.small_numbers import without_numbers
 from ionian.model_check.shared.running.edge import history_as_bound
 from ionian.model_check.shared.running.history import class_without_history, with_history
 from ionian.model_check.shared.running.switches import left_out_properties
@@ -27,7 +28,7 @@ def provable_part(
     """The protocol without the switches that bring quorums about which it states no fact.
 
     History that counts in a sort of its own is a plain variable in it. Idle history is left out,
-    unless the expressions of `also_read` need it (`history.py`).
+    unless the expressions of `also_read` need it (`history.py`). Its numbers are elements.
     """
     base = spec = load()
     if whole_of(spec) is not spec:
@@ -35,11 +36,11 @@ def provable_part(
     refresh(spec)
     names = _with_configurations(spec)
     counters, idle = counters_of_their_own(spec.ir), idle_history(spec.ir)
-    if not (names or counters or idle):
+    if not (names or counters or idle) and without_numbers(spec.ir) is spec.ir:
         return spec
     if idle := idle and idle_history(spec.ir, *also_read(spec)):
         base = class_without_history(spec, spec.ir, idle)
-    part = without_switches(history_as_bound(base, counters).ir, names)
+    part = without_numbers(without_switches(history_as_bound(base, counters).ir, names))
     kept = {p.name for p in part.properties}
     lost = {p.name for p in spec.ir.properties} - kept
     properties = (

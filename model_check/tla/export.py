@@ -163,7 +163,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     for sort in (
         s for s in module.sorts if s.name in module.quorum_sorts and not module.by_majority(s)
     ):
-        members = elements[sort.name]
+        members = elements.get(sort.name) or [str(i) for i in range(context.sizes[sort.cls])]
         quorums = [
             "{" + ", ".join(members[i] for i in sorted(q)) + "}"
             for q in context.quorums[sort.cls](len(members))

@@ -81,7 +81,7 @@ class Module:
             | {p.name for p in self.ir.properties}
         )
         named |= {name for name, _ in self.ir.constants}
-        quorums = [s.name for s in self.sorts if not s.ordered]
+        quorums = [s.name for s in self.sorts]
         quorums += [kind.name for kind in self.ir.quorum_kinds]
         return (
             named
@@ -141,7 +141,7 @@ class Module:
         self.quorum_sorts[sort.name] = sort
         return (
             "Quorum"
-            if len([s for s in self.sorts if not s.ordered]) == 1 or self._only_quorum(sort)
+            if [s for s in self.sorts if not s.ordered] == [sort] or self._only_quorum(sort)
             else f"{sort.name}Quorum"
         )
 

@@ -21,6 +21,8 @@ Engines rest on these rules:
 - **The iterations of a `for` do not interact** (`order_dependent`). If one could see or undo what
   another does, their order would matter, and elements that symmetry treats as interchangeable would
   differ.
+- **Plain values are converted where the parser says so.** In a spec, `0` may be a term and `{n}` a
+  stored set. CPython converts them at the same places (`live/conversions.py`).
 - **History variables exist for properties.** No guard and no other variable may read them. They
   record what happened and cannot change what can happen.
 - **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the
@@ -37,10 +39,15 @@ Also in this folder:
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
-- `local_names.py`: parses the statements that set local names.
+- `local_names.py`, `stores.py`: parse the statements that set local names, and variables.
+- `loops.py`, `gathering.py`: parse `for`. `helper_bodies.py` turns a helper into one expression.
+- `syntax.py`: rewrites statements such as an early `return` before they are parsed.
+- `tuples.py`, `elements.py`: the IR for tuples, and for numbers that mean elements.
+  `plain_values.py` has their conversions under CPython.
 - `inherited.py`: finds the method that `super()` calls. `results.py` takes its result apart.
 - `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
   `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
+  `sequences.py` adds lists and slices, and `extrema.py` the forms of `min` and `max`.
 - `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps
   and `enabled`. These become comparisons and helpers, so no engine has a case for them.
 - `types.py`, `annotations.py`: types, and how they are written.

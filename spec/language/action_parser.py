@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
@@ -17,10 +18,13 @@ from ionian.spec.language.source import Source, docstring, without_docstring
 from ionian.spec.language.statements import BodyParser
 from ionian.spec.language.syntax import without_jumps
 from ionian.spec.language.types import (
+    KeyType,
     MapType,
+    OptionType,
     RecordType,
     SeqType,
     SetType,
+    TupleType,
     Type,
     WindowType,
     closure,
@@ -57,6 +61,7 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
         chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
         if chosen is None and method.kind == "init":
             chosen = _any_value(source, node, name, type_)
+        chosen = chosen or _implied_domain(body, name, [p.name for p in parameters])
         if chosen is None:
             if definitions.errors[errors:]:
                 # The refused line may be the guard that gives the parameter its values.
@@ -91,6 +96,16 @@ def _instead_of_parameter(name: str, type_: Type, body: list[ir.Statement]) -> s
     """What to write instead of a parameter of an action that has too many values."""
     if isinstance(type_, MapType):
         return "only `init` can choose a whole map; let an action choose one key and its value"
+    if isinstance(type_, OptionType) and isinstance(type_.of, KeyType):
+        return f"write {name}: {type_.of}, and a further parameter of type bool for None"
+    if isinstance(type_, SetType):
+        return (
+            "choose the senders as `q: Quorum[Node]`, and select their messages from the variable"
+        )
+    if isinstance(type_, TupleType):
+        return (
+            f"take each value as a parameter, or start with require({name} in self.x) for a set x"
+        )
     if isinstance(type_, RecordType) and _is_tested_by_helper(name, body):
         fields = ", ".join(f"{field}: {of}" for field, of in type_.fields)
         made = f"{type_}({', '.join(field for field, _ in type_.fields)})"
@@ -227,3 +242,40 @@ def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) 
                     return ir.SetDomain(members)
         changed |= ir.written(statement)
     return None
+
+
+def _implied_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
+    """The same for a guard such as `m in self.sent and ...`, or `m in some` for a part of it."""
+    locals_: dict[str, ir.Expr] = {}
+    tried: list[ir.Statement] = []
+    for position, statement in enumerate(body):
+        match statement:
+            case ir.Require(condition=ir.Junction(operator="and", operands=tests), rule=""):
+                guards = [replace(statement, condition=test) for test in tests]
+                body[position : position + 1] = guards
+                return _membership_domain(body, name, earlier) or _implied_domain(
+                    body, name, earlier
+                )
+            case ir.Require(condition=ir.Member() as test):
+                wider = replace(test, set=_superset(test.set, locals_))
+                tried.append(replace(statement, condition=wider))
+            case ir.Let():
+                locals_[statement.name] = statement.value
+            case _:
+                tried.append(statement)
+    return _membership_domain(tried, name, earlier)
+
+
+def _superset(members: ir.Expr, locals_: dict[str, ir.Expr]) -> ir.Expr:
+    """The set from which an expression selects its members."""
+    match members:
+        case ir.Name(name=name) if name in locals_:
+            return _superset(locals_[name], locals_)
+        case ir.SetComprehension(
+            element=ir.Name(name=name), binders=[ir.Binder(domain=ir.SetDomain(set=whole)) as only]
+        ) if name == only.name:
+            return _superset(whole, locals_)
+        case ir.Call(helper=helper):
+            found = _superset(helper.body, {})
+            return found if isinstance(found, ir.Read) and not found.keys else members
+    return members

@@ -122,7 +122,8 @@ class Binders(Comparisons):
 
     def _through_map(self, target: ast.expr, call: ast.expr) -> list[ir.Binder]:
         """`for key, value in self.x.items()`, or `for value in self.x.values()`."""
-        assert isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute)
+        assert isinstance(call, ast.Call)
+        assert isinstance(call.func, ast.Attribute)
         if self.fixed.find(call.func.value):
             self.parse(call)  # raises the error that says how to use a table
         whole = self.value(call.func.value)

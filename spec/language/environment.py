@@ -38,13 +38,13 @@ class Environment:
         self.taken: set[str] = set()
         self.plain_sets: set[str] = set()
         """The unique forms of the names that hold one of Python's mutable sets."""
-        self.assigned: set[str] = set()
-        """The names that an assignment has set so far, even if their block has ended."""
         self.entries: dict[str, ir.Expr] = {}
         """The values of the names that the IR does not bind, by their unique forms.
 
         For example, `for x in sequence` binds a position, and x is the entry there.
         """
+        self.above_loop: set[str] = set()
+        """The local names that are set above the `for` around this place."""
         self.aliases: dict[str, str] = {}
         """For a set or a sequence that a local name may share, that name. Keys are source text."""
         self.refused: dict[str, SpecError] = {}
@@ -56,12 +56,12 @@ class Environment:
     @contextmanager
     def inner(self, known: Known = frozenset()) -> Iterator[None]:
         """A part in which more is known; the locals and the knowledge that it adds end with it."""
-        saved = dict(self.locals), self.known
+        saved = dict(self.locals), self.known, self.above_loop
         self.known |= known
         try:
             yield
         finally:
-            self.locals, self.known = saved
+            self.locals, self.known, self.above_loop = saved
 
     def within(self, method: Definition) -> Environment:
         """The names for the body of a method that takes the place of its call."""

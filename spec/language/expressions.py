@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import dataclasses
 import inspect
+import itertools
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
@@ -115,22 +116,27 @@ class ExpressionParser(Extrema):
         )
         quorums = self.definitions.quorums.domain(self.source, of)
         tested = self.parse(members, SetType(quorums.sort))
+        if quorums.sort.ordered:
+            # A sum may have put a member beyond the scope into the set.
+            each = ir.Name(type=quorums.sort, name=self.env.unique("each"))
+            is_member = ir.Member(type=BOOL, element=each, set=tested)
+            binder = ir.Binder(each.name, each.type, ir.SortDomain(each.type), (is_member,))
+            tested = ir.SetComprehension(type=tested.type, element=each, binders=(binder,))
         return ir.IsQuorum(type=BOOL, members=tested, sort=quorums.sort, kind=quorums.kind)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
         members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
         of = self.parse(whole)
-        if (
-            not isinstance(of.type, SetType)
-            or not isinstance(of.type.of, SortType)
-            or of.type.of.ordered
-        ):
-            self.source.error(
-                whole,
-                f"`{ast.unparse(whole)}` has type {of.type}",
-                "`is_majority` needs a set of elements of an unordered sort here",
-            )
-        return ir.IsMajority(type=BOOL, members=self.parse(members, of.type), of=of)
+        if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType):
+            found = f"`{ast.unparse(whole)}` has type {of.type}"
+            self.source.error(whole, found, "`is_majority` needs a set of a sort's elements here")
+        tested, place = self.parse(members, of.type), self.source.place(node)
+        if not of.type.of.ordered:
+            return ir.IsMajority(type=BOOL, members=tested, of=of)
+        both = ir.SetOperation(type=of.type, operator="&", left=tested, right=of)
+        two, size = ir.Const(type=INT, value=2), self.size_of(both, place)
+        twice = ir.Arithmetic(type=INT, operator="*", left=two, right=size, place=place)
+        return ir.Compare(type=BOOL, operator=">", left=twice, right=self.size_of(of, place))
 
     def _generator(self, node: ast.Call) -> ast.GeneratorExp | ast.ListComp:
         """The `for` inside a call of `all`, `any`, `sum` or `first`."""
@@ -410,11 +416,14 @@ class ExpressionParser(Extrema):
                 "call it on a line of its own, in an action",
             )
         arguments, place = self.arguments(node, helper.name), self.source.place(node)
+        numbers = itertools.count()
 
         def call(body: ir.Expr) -> ir.Expr:
             called = helper
             if is_split(helper.body.type):
-                called = self.definitions.generated(dataclasses.replace(helper, body=body))
+                name = f"{helper.name}_{next(numbers)}"
+                part = dataclasses.replace(helper, name=name, body=body, part_of=helper.name)
+                called = self.definitions.generated(part)
             return ir.Call(
                 type=body.type, helper=called, arguments=arguments, primed=primed, place=place
             )

@@ -45,7 +45,8 @@ def gathered(
     changes = [(s, passes) for s, passes in steps if isinstance(s, Change)]
     changed = {change.variable for change, _ in changes}
     effects = {(s.variable, s.value if isinstance(s, ir.Store) else type(s)) for s, _ in changes}
-    if len(effects) > len(changed) or changed & ir.reads(*body):
+    read = (part for s, passes in steps for part in (s, *passes.binders[len(binders) :]))
+    if len(effects) > len(changed) or changed & ir.reads(*read):
         return None
     if any(isinstance(s, ir.Store) and passes.differ_in(s.value) for s, passes in changes):
         return None
@@ -77,6 +78,10 @@ def _steps(
                 yield from _steps(statement.otherwise, others, inliner)
             case ir.ForEach(binder=binder):
                 yield from _steps(statement.body, _Passes((*passes.binders, binder)), inliner)
+            case ir.Store(value=ir.SetOperation(operator="|" | "-") as new) if new.left == ir.Read(
+                type=new.type, variable=statement.variable, keys=statement.keys
+            ):
+                yield _member_by_member(statement, new, passes, inliner)
             case ir.Perform():
                 yield from _steps(inliner.perform(statement), passes, inliner)
             case ir.Let():
@@ -84,6 +89,21 @@ def _steps(
                 body = _substituted(body, statement)
             case _:
                 yield statement, passes
+
+
+def _member_by_member(
+    store: ir.Store, new: ir.SetOperation, passes: _Passes, inliner: Inliner
+) -> tuple[ir.Statement, _Passes]:
+    """`x |= s` as a further loop that adds each member of s."""
+    assert isinstance(new.type, SetType)
+    each = ir.Name(type=new.type.of, name=inliner.fresh("each"))
+    binder = ir.Binder(each.name, each.type, ir.SetDomain(new.right))
+    members = ir.SetComprehension(type=new.type, element=each, binders=(binder,))
+    if isinstance(new.right, ir.SetComprehension):
+        members = new.right
+    kind = ir.Insert if new.operator == "|" else ir.Remove
+    change = kind(variable=store.variable, keys=store.keys, element=members.element)
+    return change, _Passes((*passes.binders, *members.binders))
 
 
 def _substituted(node: Any, local: ir.Let) -> Any:

@@ -61,7 +61,7 @@ class HelperBody:
 
         def branch(body: list[ast.stmt], outcome: bool) -> ir.Expr:
             with self.parser.env.inner(shown(test, outcome)):
-                return self.value(body if always_returns(body) else body + rest)
+                return self.value(body if not rest or always_returns(body) else body + rest)
 
         return self._either(node, test, branch(node.body, True), branch(node.orelse, False))
 

@@ -139,6 +139,8 @@ class LocalNames(ExpressionParser):
 
     def only_sets_names(self, node: ast.stmt) -> bool:
         """Whether a statement does nothing but set local names."""
+        if isinstance(node, ast.If) and not stored_names(node.body[0] if node.body else node):
+            return False  # without a look at the rest of a long chain of `elif`
         return bool(names_set_by(_completed(node, set(self.env.locals))))
 
     def lets(self, node: ast.stmt) -> list[ir.Let]:
@@ -201,7 +203,6 @@ class LocalNames(ExpressionParser):
     def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> list[ir.Let]:
         """Give a value a name. None and an empty set get their types where the name is used."""
         self._check_name(node, name)
-        self.env.assigned.add(name)
         place = self.source.place(node)
         if not is_split(value.type) and not is_undecided(value.type):
             return [ir.Let(name=self.env.bind(name, value.type), value=value, place=place)]

@@ -42,6 +42,7 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
             each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
             instead = f"compute it at once: {name} = sum({each}), or the same with max, any or set"
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
+    env.above_loop = set(env.locals)
     binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
     if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
         source.edits[Site.of(node.iter)] = ASCENDING
@@ -128,7 +129,9 @@ def _error_of_order(
     variable = parser.definitions.variables[met]
     whole = map_form(variable.type) if variable.keys else "..."
     found = f"the result of this `for` would depend on its order, because of `{met}`"
-    instead = f"read it into a local name above the `for`, or set it at once: self.{met} = {whole}"
+    instead = f"set it without a `for`: self.{met} = {whole}"
+    if met in ir.reads(*body):
+        instead = f"give the old value a name above the `for`, or {instead}"
     return place.error(f"{found}; {instead}")
 
 

@@ -9,6 +9,8 @@ from ionian.spec.language import ir
 from ionian.spec.language.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.fixed_constants import number
+from ionian.spec.language.live.conversions import Site
+from ionian.spec.language.plain_values import TUPLE
 from ionian.spec.language.sequences import Sequences
 from ionian.spec.language.source import count
 from ionian.spec.language.tuples import parts, tuple_of
@@ -73,9 +75,9 @@ class Names(Sequences):
         if any(self._global(node) is owner for owner in self.definitions.members.owners):
             instead = "write self.name for a member, or super().name(...) for an inherited method"
             self.source.error(node, f"`{node.id}` is a class, not a state", instead)
-        if node.id in self.env.assigned:
+        if node.id in self.source.local:
             found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
-            instead = "set it above, or in each branch of an `if` that only sets names"
+            instead = "set it above, or in each branch of the `if`"
             self.source.error(node, found, instead)
         instead = nearest_or(
             node.id,
@@ -215,7 +217,7 @@ class Names(Sequences):
             whole = tuple_of(map(self.kept, node.elts, wanted.parts))
         else:
             whole = tuple_of(map(self.kept, node.elts))
-        self.convert(node, whole.type)
+        self.source.edits.setdefault(Site.of(node), TUPLE)
         return whole
 
     def _item(self, node: ast.Subscript, whole: ir.Expr, index: int | None) -> ir.Expr:

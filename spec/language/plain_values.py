@@ -20,6 +20,7 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import Map, Ordered, Seq, Undefined, sort_key
 from ionian.spec.language.values.tuples import stored_tuple
 
+TUPLE = Conversion("__as tuple__", lambda parts: stored_tuple(*parts))
 ASCENDING = Conversion("__ascending__", functools.partial(sorted, key=sort_key))
 """For a loop over a set. Its order decides whether a guard or an error ends the step."""
 

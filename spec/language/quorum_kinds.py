@@ -14,7 +14,7 @@ from ionian.spec.language.annotations import read_type
 from ionian.spec.language.errors import ScopeError
 from ionian.spec.language.source import Source, class_text
 from ionian.spec.language.types import SortType
-from ionian.spec.language.values import Sort
+from ionian.spec.language.values import Ordered, Sort
 from ionian.spec.language.values.functions import members_of_kind
 
 _EXAMPLE = "meeting_quorums = ((Electing, Choosing),)"
@@ -66,10 +66,10 @@ class DeclaredQuorums:
         return tuple(meetings)
 
     def domain_of(self, named: object) -> ir.QuorumDomain | None:
-        """The quorums of a kind or of an unordered sort. None for any other value."""
+        """The quorums of a kind or of a sort. None for any other value."""
         if not isinstance(named, type):
             return None
-        if issubclass(named, Sort):
+        if issubclass(named, Sort | Ordered) and not named.beyond:
             is_default = members_of_kind(self.default) is named
             return ir.QuorumDomain(SortType(named), self.default if is_default else None)
         if (members := members_of_kind(named)) is None:
@@ -82,7 +82,7 @@ class DeclaredQuorums:
         found = self.domain_of(named_by(source, node))
         if found is None:
             read_type(source, node)  # has a better message for an unknown name
-            instead = "only an unordered sort has quorums, such as Node"
+            instead = "name a Sort such as Node, or an Ordered sort without `zero=True`"
             source.error(node, f"`{ast.unparse(node)}` has no quorums", instead)
         return found
 

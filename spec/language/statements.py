@@ -20,7 +20,7 @@ from ionian.spec.language.operators import REFERENCE
 from ionian.spec.language.results import PAIRS, side_of, variable_of
 from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.stores import Stores
-from ionian.spec.language.syntax import stored_names
+from ionian.spec.language.syntax import free_names, stored_names, with_rest
 from ionian.spec.language.types import (
     BOOL,
     MapType,
@@ -45,9 +45,11 @@ class BodyParser(Stores):
     def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
         """A sequence of statements; what it defines and shows stays known."""
         found: list[ir.Statement] = []
-        for node in nodes:
+        for position, node in enumerate(nodes):
+            only_sets_names, rest = self.only_sets_names(node), nodes[position + 1 :]
+            if isinstance(node, ast.If) and not only_sets_names and _passes_name_on(node, rest):
+                return found + self.statements([with_rest(node, rest)])
             with self._noting(node):
-                only_sets_names = self.only_sets_names(node)
                 statements = self._statement(node)
                 self.env.known = after(statements, self.env.known)
                 if isinstance(node, ast.If | ast.For) and not only_sets_names:
@@ -174,7 +176,7 @@ class BodyParser(Stores):
             "Assert": "write a guard instead: require(condition)",
             "Try": "write a guard instead: require(condition)",
             "Raise": "write a guard instead: require(condition)",
-            "Return": "an action returns no value, and cannot leave a `for`: use `if` and `else`",
+            "Return": "write `return` without a value, and outside any `for`",
             "Global": "declare a variable in the class body of the protocol",
             "With": "an action is atomic: remove the `with`",
             "AnnAssign": "give it a value, or remove the line",
@@ -336,3 +338,9 @@ class BodyParser(Stores):
         The result of a property `is_tested`, like the condition of an `if`.
         """
         return HelperBody(self, expected, whole, is_tested).value(nodes)
+
+
+def _passes_name_on(choice: ast.If, rest: list[ast.stmt]) -> bool:
+    """Whether a branch sets a name that is read below. In the IR, a name ends with its block."""
+    names = stored_names(choice) if rest else []
+    return bool(names) and not free_names(rest).isdisjoint(names)

@@ -62,7 +62,8 @@ class Stores(LocalNames):
                 f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
                 "give the variable two keys: Map[tuple[K, L], T]",
             )
-        if not owned or not isinstance(base, ast.Attribute):
+        is_part = owned and key and isinstance(self.parse(base).type, SeqType | TupleType)
+        if not owned or is_part or not isinstance(base, ast.Attribute):
             self.source.error(
                 target,
                 f"an action cannot assign to `{ast.unparse(target)}`",
@@ -167,6 +168,8 @@ class Stores(LocalNames):
         change = ast.copy_location(ast.AugAssign(target, operator, operand), node)
         instead = f"write {ast.unparse(written_out(change))}"
         if isinstance(owner, ast.Name):
+            if owner.id in self.env.above_loop:
+                instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
             self.source.error(
                 call, f"only a variable can change in place, not `{owner.id}`", instead
             )

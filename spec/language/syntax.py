@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import copy
+from collections.abc import Sequence
 
 from ionian.spec.language import ir
 
@@ -25,11 +26,17 @@ def without_jumps(body: list[ast.stmt], jump: type[ast.Return | ast.Continue]) -
             continue
         if not isinstance(statement, ast.If):
             return body[:position]
-        rest, choice = body[position + 1 :], copy.copy(statement)
-        choice.body = without_jumps(statement.body + rest, jump)
-        choice.orelse = without_jumps(statement.orelse + rest, jump)
+        choice = with_rest(statement, body[position + 1 :])
+        choice.body = without_jumps(choice.body, jump)
+        choice.orelse = without_jumps(choice.orelse, jump)
         return [*body[:position], choice]
     return body
+
+
+def with_rest(choice: ast.If, rest: list[ast.stmt]) -> ast.If:
+    """An `if` with the statements below it at the end of both branches."""
+    whole = ast.If(choice.test, choice.body + rest, choice.orelse + rest)
+    return ast.copy_location(whole, choice)
 
 
 def _may_jump(statement: ast.stmt, jump: type[ast.stmt]) -> bool:
@@ -72,3 +79,32 @@ def stored_names(node: ast.AST) -> list[str]:
     if isinstance(node, ast.comprehension):
         return []
     return [name for part in ast.iter_child_nodes(node) for name in stored_names(part)]
+
+
+def free_names(nodes: Sequence[ast.AST]) -> set[str]:
+    """The names that some statements may read before they set them."""
+    free: set[str] = set()
+    for node in reversed(nodes):
+        match node:
+            case ast.Name(id=name, ctx=ast.Load()):
+                free.add(name)
+            case ast.AugAssign():
+                free |= free_names([written_out(node)])
+            case ast.If():
+                branches = free_names([node.test, *node.body]) | free_names(node.orelse)
+                free = free - _always_set(node) | branches
+            case ast.For():
+                inner = free_names(node.body).difference(stored_names(node.target))
+                free |= inner | free_names([node.iter])
+            case _:
+                inner = free_names(list(ast.iter_child_nodes(node)))
+                bound = (stored_names(loop.target) for loop in getattr(node, "generators", ()))
+                free = free - _always_set(node) | inner.difference(*bound)
+    return free
+
+
+def _always_set(node: ast.AST) -> set[str]:
+    if isinstance(node, ast.If):
+        then, otherwise = (set[str]().union(*map(_always_set, b)) for b in (node.body, node.orelse))
+        return then & otherwise
+    return set(stored_names(node)) if isinstance(node, ast.Assign | ast.AnnAssign) else set()

@@ -89,6 +89,10 @@ class RecordType(Type):
         """Type of a field, None where the record has no such field."""
         return dict(self.fields).get(name)
 
+    def selector(self, name: str) -> str:
+        """How a spec reads a field, after the text of the value."""
+        return f".{name}"
+
     def __str__(self) -> str:
         return self.name
 
@@ -110,6 +114,10 @@ class TupleType(RecordType):
     def parts(self) -> tuple[Type, ...]:
         """The types of its values."""
         return tuple(type_ for _, type_ in self.fields)
+
+    def selector(self, name: str) -> str:
+        """How a spec reads a field, after the text of the value."""
+        return f"[{FIELDS.index(name)}]"
 
     def __reduce__(self) -> tuple[Any, ...]:
         return TupleType.of, (self.parts,)

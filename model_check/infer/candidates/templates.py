@@ -96,7 +96,9 @@ def _parts(term: _Term) -> Iterator[_Term]:
     match term.type:
         case RecordType(fields=fields):
             for name, type_ in fields:
-                yield from _parts(_Term(f"{term.text}.{name}", type_, term.given))
+                yield from _parts(
+                    _Term(f"{term.text}{term.type.selector(name)}", type_, term.given)
+                )
         case OptionType(of=of):
             yield from _parts(_Term(term.text, of, (*term.given, term.text)))
         case SortType():
@@ -169,7 +171,10 @@ def _functional(variables: list[ir.Variable]) -> Iterator[Template]:
     for variable in variables:
         if not isinstance(variable.type, SetType) or not isinstance(variable.type.of, RecordType):
             continue
-        fields = [name for name, type_ in variable.type.of.fields if isinstance(type_, SortType)]
+        record = variable.type.of
+        fields = [
+            record.selector(name) for name, type_ in record.fields if isinstance(type_, SortType)
+        ]
         for size, target in itertools.product((1, 2), fields):
             for keys in itertools.combinations([f for f in fields if f != target], size):
                 yield Template(
@@ -179,9 +184,9 @@ def _functional(variables: list[ir.Variable]) -> Iterator[Template]:
 
 
 def _determined(variable: ir.Variable, target: str, keys: tuple[str, ...]) -> str:
-    same = " and ".join(f"x.{k} == y.{k}" for k in keys)
+    same = " and ".join(f"x{k} == y{k}" for k in keys)
     pairs = f"for x in self.{variable.name} for y in self.{variable.name}"
-    return f"all(x.{target} == y.{target} {pairs} if {same})"
+    return f"all(x{target} == y{target} {pairs} if {same})"
 
 
 def _clauses(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterator[Template]:

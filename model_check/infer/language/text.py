@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.switches import is_switch
-from ionian.spec.language.types import EnumType, RecordType, SetType, SortType, Type
+from ionian.spec.language.types import EnumType, RecordType, SetType, SortType, TupleType, Type
 
 _CHOICE, _OR, _AND, _NOT, _COMPARISON, _OPERATION, _ATOM = range(7)
 """How tightly an expression binds."""
@@ -124,7 +124,8 @@ class Writer:
     def _helper(self, helper: ir.Helper, arguments: tuple[ir.Expr, ...]) -> _Text:
         """A call of one of the spec's methods. Any other helper is written out."""
         code = getattr(getattr(self.spec, helper.name, None), "__code__", None)
-        if code is not None and code.co_firstlineno == helper.place.line:
+        is_whole = code is not None and code.co_argcount == len(arguments) + 1  # no split tuple
+        if code is not None and is_whole and code.co_firstlineno == helper.place.line:
             return _Text(f"self.{helper.name}({self._list(arguments)})")
         values = zip(helper.parameters, arguments, strict=True)
         inner = replace(self, names={name: self._text(value) for (name, _), value in values})
@@ -146,6 +147,10 @@ class Writer:
                 return _Text(f"self.{name}")
             case ir.Read(variable=name, keys=keys):
                 return _Text(f"self.{name}[{self._list(keys)}]" if keys else f"self.{name}")
+            case ir.Field(record=ir.Expr(type=TupleType() as type_) as owner, name=name):
+                return _Text(f"{self.write(owner, _ATOM)}{type_.selector(name)}")
+            case ir.RecordExpr(type=TupleType(), fields=fields):
+                return _Text(f"({self._list(fields)}{'' if fields[1:] else ','})")
             case ir.Field(record=owner, name=name) | ir.Bound(sequence=owner, which=name):
                 return _Text(f"{self.write(owner, _ATOM)}.{name}")
             case ir.At(sequence=sequence, position=position):

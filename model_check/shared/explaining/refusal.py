@@ -112,7 +112,7 @@ def _outside(
             )
         case ir.QuorumDomain(sort=sort, cls=cls):
             system = protocol.context.quorums[cls](protocol.context.sizes[sort.cls])
-            numbers = frozenset(member.number for member in value)
+            numbers = frozenset(map(sort_key, value))
             return None if numbers in system else (f"{binder.name} in quorums({cls.__name__})", ())
         case _:
             inside = in_scope(binder.type, value, protocol.context.sizes)

@@ -109,7 +109,9 @@ class _Lookups(ast.NodeTransformer):
                 for part in parts:
                     yield from self._compared(part, wanted, member, name)
             case ast.Call(
-                func=ast.Attribute(value=ast.Name(id="self"), attr=helper), args=arguments
+                func=ast.Attribute(value=ast.Name(id="self"), attr=helper),
+                args=arguments,
+                keywords=[],
             ):
                 method = self.methods[helper]
                 given = {

@@ -45,6 +45,7 @@ from ionian.spec.language.types import (
     SeqType,
     SetType,
     SortType,
+    TupleType,
     Type,
     WindowType,
 )
@@ -148,6 +149,8 @@ def _decode(type_: Type, data: Any) -> Any:
             return cls[data]
         case OptionType(of=of):
             return None if data == {"tag": "None"} else _decode(of, data)
+        case TupleType(cls=cls, parts=parts):
+            return cls(*(_decode(t, part) for t, part in zip(parts, data["#tup"], strict=True)))
         case RecordType(cls=cls, name=name, fields=fields):
             # A field called `tag` takes the place of the record's name.
             if ("tag" not in dict(fields) and present_name(data["tag"], [name]) != name) or set(

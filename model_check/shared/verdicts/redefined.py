@@ -184,7 +184,7 @@ def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
     claims = {p.name for p in own} | {r.name for r in spec.refinements}
     mapped = (value for mapping in spec.refinements for _, value in mapping.assignments)
     nodes = ir.walk_all((spec.init, *spec.actions, *(p.body for p in own), *mapped))
-    helpers = {node.helper.name for node in nodes if isinstance(node, ir.Call)}
+    helpers = {n.helper.part_of or n.helper.name for n in nodes if isinstance(n, ir.Call)}
     procedures = {node.procedure.name for node in nodes if isinstance(node, ir.Perform)}
     return claims | helpers | procedures
 

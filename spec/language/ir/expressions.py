@@ -467,3 +467,5 @@ class Helper:
     place: Place = field(compare=False)
     has_entry: Expr | None = field(default=None, compare=False, repr=False)
     """Of a fixed table: whether it lists the keys. It lists all that the scope has."""
+    part_of: str = field(default="", compare=False, repr=False)
+    """If this helper gives one value of a tuple: the helper that returns the tuple."""

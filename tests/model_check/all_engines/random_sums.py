@@ -107,7 +107,8 @@ FORMS = {
 }
 COUNTING = {
     "T": "$T + 2; $T + $T; $T - $T; Term(0) + len($Q); next_in_ring($T); Term(0) + $T % 3",
-    "B": "$T == 3; $T > 2; len($S) > 1; int($T) < len(Term); OPEN[$T]; self.maybe != $T",
+    "B": "$T == 3; $T > 2; len($S) > 1; int($T) < len(Term); OPEN[$T]; self.maybe != $T; "
+    "is_quorum($S, Term); is_majority($S, $S); any($T in q for q in quorums(Term))",
     "Q": "$Q.tail; $Q + $Q; $Q.part($I, $I)",
 }
 STATEMENTS = (

@@ -15,6 +15,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 import compare_engines
+import random_plain_python
 import random_sums
 from class_styles import STYLES
 from engine_runs import ENGINES
@@ -48,6 +49,16 @@ def test_all_engines_agree_on_values_beyond_their_sorts(count, tmp_path):
     for seed in range(count):
         random_sums.compare(seed, tmp_path, met)
     assert {"State", "LeavesScope", "native", "prover"} <= set(met)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("count", [12, pytest.param(1000, marks=pytest.mark.long)])
+def test_all_engines_agree_with_plain_python(count, tmp_path):
+    met = Counter()
+    for seed in range(count):
+        random_plain_python.compare(seed, tmp_path, met)
+    assert {"State", "LeavesScope", "native", "formulas"} <= set(met)
+    assert met["unprovable"] < count / 10
 
 
 def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):

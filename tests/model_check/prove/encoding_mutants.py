@@ -12,6 +12,7 @@ from unittest import mock
 
 import z3
 
+from ionian.model_check.prove import formulas
 from ionian.model_check.prove.comparisons import Comparisons
 from ionian.model_check.prove.environment import Frame, Naming
 from ionian.model_check.prove.formulas import Formulas
@@ -216,15 +217,12 @@ def _loop_ignores_its_condition(original: Any) -> Any:
 
 
 def _loop_runs_once(original: Any) -> Any:
-    def for_each(
-        self: Steps, binder: ir.Binder, body: tuple[ir.Statement, ...], path: Path
-    ) -> Path:
-        after = original(self, binder, body, path).frame.state
-        own = next(iter(path.frame.names.values()))
-        changed = {v: after[v] for v in after if after[v] is not path.frame.state[v]}
+    def for_each(self: Steps, loop: ir.ForEach, frame: Frame, ground: Any) -> Any:
+        changed = original(self, loop, frame, ground)
+        own = next(iter(frame.names.values()))
 
         def entry(variable: str) -> Any:
-            old = path.frame.state[variable]
+            old = frame.state[variable]
             # Only where the loop's key is of the sort of the action's first argument; other loops
             # stay whole.
             return lambda keys: choose(
@@ -235,7 +233,7 @@ def _loop_runs_once(original: Any) -> Any:
                 old(keys),
             )
 
-        return path.store({v: entry(v) for v in changed})
+        return {v: entry(v) for v in changed}
 
     return for_each
 
@@ -342,16 +340,20 @@ MUTANTS = {
     "`<` holds of equals": Mutant(Formulas, "_ordered", _or_equal),
     "`<=` does not hold of equals": Mutant(Formulas, "_ordered", _less_is_not_equal),
     "splice keeps one entry too many": Mutant(
-        Formulas, "_sequence", _sequence(_splice_keeps_one_more), scope=LONG_LOGS
+        formulas, "new_sequence", _sequence(_splice_keeps_one_more), scope=LONG_LOGS
     ),
     "splice keeps the old end": Mutant(
-        Formulas, "_sequence", _sequence(_splice_keeps_the_end), scope=LONG_LOGS
+        formulas, "new_sequence", _sequence(_splice_keeps_the_end), scope=LONG_LOGS
     ),
-    "extend ends with the window": Mutant(Formulas, "_sequence", _sequence(_extend_takes_its_last)),
-    "extend overwrites": Mutant(Formulas, "_sequence", _sequence(_extend_overwrites)),
-    "append forgets the entry": Mutant(Formulas, "_sequence", _sequence(_append_forgets_the_entry)),
+    "extend ends with the window": Mutant(
+        formulas, "new_sequence", _sequence(_extend_takes_its_last)
+    ),
+    "extend overwrites": Mutant(formulas, "new_sequence", _sequence(_extend_overwrites)),
+    "append forgets the entry": Mutant(
+        formulas, "new_sequence", _sequence(_append_forgets_the_entry)
+    ),
     "a slice begins at the start": Mutant(
-        Formulas, "_sequence", _sequence(_slice_begins_at_the_start)
+        formulas, "new_sequence", _sequence(_slice_begins_at_the_start)
     ),
     "first is any that passes": Mutant(Steps, "_first", _first_is_any, scope=LONG_LOGS),
     "first finds none though there is one": Mutant(Steps, "_first", _none_while_there_is_one),

@@ -13,6 +13,7 @@ import functools
 import itertools
 import operator
 import random
+import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -276,6 +277,12 @@ class Formula:
             case z3.Z3_OP_DT_CONSTRUCTOR | z3.Z3_OP_UNINTERPRETED if not parts:
                 self.constants[name] = _sort_name(context, z3.Z3_get_range(context, declared))
                 return f"c[{name!r}]"
+            case z3.Z3_OP_UNINTERPRETED if re.search(r"!\d+$", name):
+                # A name for each pass of a loop: its value is a table.
+                sorts = [z3.Z3_get_domain(context, declared, i) for i in range(len(parts))]
+                sorts.append(z3.Z3_get_range(context, declared))
+                self.constants[name] = " -> ".join(_sort_name(context, sort) for sort in sorts)
+                return f"c[{name!r}][{', '.join(parts)},]"
             case z3.Z3_OP_UNINTERPRETED:
                 return f"F[{name!r}, {len(parts)}]({', '.join(parts)})"
         raise AssertionError(self.term)
@@ -298,6 +305,16 @@ def is_witness(name: str) -> bool:
     structure (`Term_0`).
     """
     return "!" in name
+
+
+def _candidates(structure: Structure, sort: str) -> list[Any]:
+    """The elements of a sort, or all tables for one such as `Node -> Term`."""
+    *keys, values = (structure.domains[name] for name in sort.split(" -> "))
+    if not keys:
+        return values
+    rows = list(itertools.product(*keys))
+    tables = itertools.product(values, repeat=len(rows))
+    return [dict(zip(rows, table, strict=True)) for table in tables]
 
 
 class Solutions:
@@ -347,7 +364,7 @@ class Solutions:
                     yield from extend(position + 1)
                 return
             name, sort = step
-            for element in structure.domains[sort]:
+            for element in _candidates(structure, sort):
                 values[name] = element
                 yield from extend(position + 1)
             values.pop(name, None)

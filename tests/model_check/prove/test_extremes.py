@@ -189,20 +189,19 @@ def test_an_abstract_step_may_take_an_extreme(quickly, abstract, verdict):
     assert quickly(upper + lower + MAPPING).verdict == verdict
 
 
+def test_the_greatest_of_plain_numbers_is_refused(quickly):
+    with pytest.raises(SpecError, match="`min` or `max` of plain numbers has no unbounded form"):
+        quickly(text("require(max(1 for n in Node) > 0)", "all(self.at[n] == 0 for n in Node)"))
+
+
 @pytest.mark.parametrize(
-    ("body", "what"),
+    ("body", "is_true"),
     [
-        ("require(max(1 for n in Node) > 0)", "`min` or `max` of plain numbers"),
-        (
-            "self.at = Map({n: self.at[next_in_ring(n)] for n in Node})",
-            "a value that must be named for each Node",
-        ),
-        (
-            "for n in Node: self.at[n] = max(c for c in Count if c <= self.at[n])",
-            "a value that must be named for each `n`",
-        ),
+        ("self.at = Map({n: self.at[next_in_ring(n)] for n in Node})", True),
+        ("for n in Node: self.at[n] = max(c for c in Count if c <= self.at[n])", True),
+        ("for n in Node: self.at[n] = max(self.at[n], max(c for c in Count))", False),
     ],
 )
-def test_what_has_no_unbounded_form_is_refused(quickly, body, what):
-    with pytest.raises(SpecError, match=f"{what} has no unbounded form"):
-        quickly(text(body, "all(self.at[n] == 0 for n in Node)"))
+def test_a_value_for_each_key(quickly, body, is_true):
+    verdict = quickly(text(body, "all(self.at[n] == 0 for n in Node)")).verdict
+    assert (verdict == "proved") == is_true

@@ -122,7 +122,7 @@ def test_z3_proves_what_holds_and_nothing_else(load_spec, parts, is_true):
             "`len` has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope. "
             "For a proof, write `not s` for an empty set",
         ),
-        ({"assumed": "low == high"}, "`low` as a whole map has no unbounded form"),
+        ({"assumed": "low == high"}, "a parameter as a whole map has no unbounded form"),
     ],
 )
 def test_what_has_no_unbounded_form_is_refused(load_spec, parts, found):

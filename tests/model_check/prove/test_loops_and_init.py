@@ -10,7 +10,7 @@ import pytest
 from ionian import check
 from ionian.model_check.prove.obligations import obligations_of
 from ionian.model_check.prove.prover import Limits, Prover
-from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language import Protocol
 
 LINKS = """
 from ionian.spec.language import *
@@ -66,16 +66,19 @@ def test_exactly_the_true_invariants_are_proved(
     assert open_actions(links) == expected
 
 
-def test_two_iterations_that_change_one_entry_are_refused(
-    load_spec: Callable[[str], ModuleType],
-) -> None:
-    links = load_spec(
-        LINKS.replace("GUARD", "True").replace(
-            "BODY", "self.via[n, p] |= {n}; self.via[p, n] |= {n}"
-        )
-    ).Links
-    with pytest.raises(
-        SpecError,
-        match="changes `via`, but not with `p` at one position of the key, has no unbounded form",
-    ):
-        open_actions(links)
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        ("self.via[n, p] |= {n}; self.via[p, n] |= {n}", []),
+        ("self.via[n, n] |= {p}", ["link_all"]),
+        ("require(p == n); self.via[n, n] |= {p}", []),
+        ("self.via[n, n] -= {p}", []),
+        ("for q in self.via[n, n] & {n}: self.linked[p, q] = True", []),
+    ],
+)
+def test_several_iterations_may_change_one_set(load_spec, body, expected):
+    text = LINKS.replace("GUARD", "True").replace("BODY", body).partition("return all")[0]
+    links = load_spec(f"{text}return all(self.via[n, n] <= {{n}} for n in Node)").Links
+    verdict = check(links(), engine="interpreter", deadlock=False).verdict
+    assert verdict == ("violated" if expected else "holds")
+    assert open_actions(links) == expected

@@ -6,9 +6,10 @@ from collections.abc import Callable
 from types import ModuleType
 
 import pytest
+import z3
 
 from ionian import check
-from ionian.model_check.prove.obligations import obligations_of
+from ionian.model_check.prove.obligations import Obligation
 from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.prover import Limits, Prover
 from ionian.spec.language import SpecError
@@ -122,18 +123,13 @@ def test_a_majority_of_a_set_in_the_state_is_refused(
         Prover(members, frozenset(), Limits())
 
 
-def test_a_map_whose_entries_need_names_is_refused(load_spec: Callable[[str], ModuleType]) -> None:
+def test_each_entry_of_a_map_gets_its_own_name(load_spec: Callable[[str], ModuleType]) -> None:
     copies = load_spec(SPEC).Copies
     assert check(copies(), engine="interpreter").verdict == "violated"
     prover = Prover(copies, frozenset(), Limits())
-    with pytest.raises(
-        SpecError,
-        match=(
-            r":48:18: a value that must be named for each Node has no unbounded form; "
-            r"see docs/prove-a-spec.md"
-        ),
-    ):
-        [prover.discharge(obligation) for obligation in obligations_of(copies)]
+    obligation = Obligation("copy", "wrong")
+    queries, support = prover.encoding.queries(obligation), prover.everything(obligation)
+    assert z3.sat in [prover.check(query, support, 20) for query in queries]
 
 
 @pytest.mark.parametrize(

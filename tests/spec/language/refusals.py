@@ -1,12 +1,15 @@
 """What the tests of refusals share: a protocol to add a case to, and the check of the place.
 
 In each case `«` stands where the message must point; a case without one points to the top of the
-file.
+file. A case has its text, its message, and then how a reader follows the advice (`check_case`).
 """
 
 from __future__ import annotations
 
+import ast
+import re
 from collections.abc import Callable
+from textwrap import indent
 from types import ModuleType
 
 import pytest
@@ -104,7 +107,9 @@ ABSTRACT = '''class Abstract(Protocol):
 
 '''
 
-BARE = "`{n}` is a plain Python set, which can change later; write Set({n})"
+
+def in_action(text):
+    return DECLARATIONS + EXAMPLE + indent(text, " " * 8) + "\n"
 
 
 def refusal(load: Callable[[str], ModuleType], marked: str) -> tuple[str, str]:
@@ -117,3 +122,41 @@ def refusal(load: Callable[[str], ModuleType], marked: str) -> tuple[str, str]:
         load(marked.replace("«", ""))
     assert (caught.value.line, caught.value.column) == (line, column)
     return str(caught.value), f"{caught.value.file}:{line}:{column}: "
+
+
+NO_ADVICE = None
+"""The message only says what is needed, and suggests no replacement."""
+LITERALLY = ""
+"""The message ends with the very text that replaces the refused one."""
+
+
+def check_case(load, spec_of, text, message, followed=LITERALLY):
+    """A text is refused with a message, and is accepted once the advice is followed.
+
+    `followed` is the new text, or a dictionary of replacements in the whole file.
+    """
+    marked = spec_of(text)
+    found, place = refusal(load, marked)
+    assert found == place + message
+    assert set(re.findall(r"\w+(?:_\d+\b|!)", message)) <= set(re.findall(r"\w+", marked))
+    if isinstance(followed, dict):
+        whole = marked.replace("«", "")
+        for old, new in followed.items():
+            whole = whole.replace(old, new)
+        load(whole)
+    elif followed is NO_ADVICE:
+        assert not re.search(r"\b(write|use|declare|remove|add|did you mean) ", message)
+    else:
+        load(spec_of(followed) if followed else with_suggestion(marked, message))
+
+
+def with_suggestion(marked, message):
+    """The text in which the message's suggestion replaces what it quotes, or the marked line."""
+    before, _, rest = marked.partition("«")
+    suggested = re.search(
+        r"(?:write|did you mean) `?(.+?)(`\??| for what .*| if you .*)?$", message
+    )
+    new, quoted = suggested[1], re.findall(r"`(.+?)`", message[: suggested.start()])
+    is_statement = not isinstance(ast.parse(new).body[0], ast.Expr)
+    old = rest.partition("\n")[0] if is_statement else next(q for q in quoted if q in rest)
+    return before + rest.replace(old, new, 1)

@@ -259,19 +259,42 @@ ACCEPTED = {
         "enabled(self.a) or not self.s",
     ),
     "enabled_after_a_change": Attempt("self.s -= {n}\nself.v = enabled(self.fill, m)"),
+    "modulo": Attempt("self.x = (self.x + 1) % 3"),
+    "ring": Attempt("self.x = (self.x + 1) % len(Num)"),
+    "in_sequence": Attempt("self.v = n in self.q"),
+    "swap": Attempt("self.c[n], self.c[m] = self.c[m], self.c[n]"),
+    "reassign_local": Attempt("y = self.x\ny = y + 1\nself.x = y"),
+    "stored_fixed_set": Attempt("self.v = NEXT[self.x]", above=SUCCESSORS, **NUMBERS),
+    "loop_set": Attempt("for k in self.s:\n    self.c[k] = self.x"),
+    "option_in_set": Attempt(
+        "require(self.v not in self.s)\nself.v = n", type="Option[Node]", initial="None"
+    ),
+    "same_member": Attempt("if self.v is K.A:\n    self.v = K.B", type="K", initial="K.A"),
+    "doubled": Attempt("self.x *= 2\nself.c[n] = Num(len(self.s))"),
+    "changed_field": Attempt(
+        "self.v = replace(V(n, 0), x=self.x)",
+        above="from dataclasses import replace",
+        type="Option[V]",
+        initial="None",
+    ),
+    "nested_tuples": Attempt(
+        "(a, b), s = self.v\nself.v = (b, self.x), s ^ {n}",
+        type="tuple[tuple[Num, Num], set[Node]]",
+        initial="(0, 1), set()",
+    ),
+    "tuple_as_key": Attempt(
+        "pair = n, m\nself.v[pair] = True",
+        type="dict[tuple[Node, Node], bool]",
+        initial="{(a, b): False for a in Node for b in Node}",
+    ),
+    "named_fixed_pair": Attempt("pair = self.x, self.c[n]\nself.v = pair in EDGES", above=PAIRS),
+    "selection": Attempt("some = [k for k in self.s if k != n]\nself.x = len(some)"),
+    "loop_positions": Attempt(
+        "for i in self.q.indices():\n    self.v |= {i}", type="set[Idx]", initial="set()"
+    ),
 }
 
 REFUSED = {
-    "modulo": (
-        Attempt("self.x = (self.x + 1) % 3"),
-        "write Num(0) + (self.x + 1) % 3",
-        {"act": "self.x = Num(0) + (self.x + 1) % 3"},
-    ),
-    "ring": (
-        Attempt("self.x = (self.x + 1) % len(Num)"),
-        "write Num(0) + (self.x + 1) % len(Num)",
-        {"act": "self.x = Num(0) + (self.x + 1) % len(Num)"},
-    ),
     "tail_slice": (
         Attempt(NOT_EMPTY + "self.q = self.q[1:]"),
         "write self.q.tail",
@@ -284,13 +307,8 @@ REFUSED = {
     ),
     "short_part": (
         Attempt(NOT_EMPTY + "self.q = self.q[:1]"),
-        "write self.q.part(first, last)",
+        "write self.q.part(1, 1)",
         {"act": NOT_EMPTY + "self.q = self.q.part(1, 1)"},
-    ),
-    "in_sequence": (
-        Attempt("self.v = n in self.q"),
-        "write any(entry == n for entry in self.q)",
-        {"act": "self.v = any(entry == n for entry in self.q)"},
     ),
     "set_of_records_in_record": (
         Attempt(field="Set[V]", **MESSAGES),
@@ -325,16 +343,6 @@ REFUSED = {
         "min(...)",
         {"act": "self.x = min(k for k in Num if k <= self.x)"},
     ),
-    "swap": (
-        Attempt("self.c[n], self.c[m] = self.c[m], self.c[n]"),
-        "name it before",
-        {"act": "old = self.c[n]\nself.c[n] = self.c[m]\nself.c[m] = old"},
-    ),
-    "reassign_local": (
-        Attempt("y = self.x\ny = y + 1\nself.x = y"),
-        "choose another name",
-        {"act": "y = self.x\nz = y + 1\nself.x = z"},
-    ),
     "record_replace": (
         Attempt("require(self.v is not None)\nself.v.x = self.x", type="Option[V]", initial="None"),
         "write self.v = V(n=..., x=...)",
@@ -344,11 +352,6 @@ REFUSED = {
         Attempt(invariant="self.a.enabled()"),
         "write enabled(self.a)",
         {"invariant": "enabled(self.a)"},
-    ),
-    "stored_fixed_set": (
-        Attempt("self.v = NEXT[self.x]", above=SUCCESSORS, **NUMBERS),
-        "write Set(NEXT[self.x])",
-        {"act": "self.v = Set(NEXT[self.x])"},
     ),
     "changed_fixed_map": (
         Attempt("self.v = START\nself.v[K.A] = self.x", above=START, **KINDS),
@@ -380,11 +383,6 @@ REFUSED = {
         "require(condition)",
         {"act": "require(self.x == 0)\nself.x = self.x"},
     ),
-    "loop_set": (
-        Attempt("for k in self.s:\n    self.c[k] = self.x"),
-        "an `if` inside it",
-        {"act": "for k in Node:\n    if k in self.s:\n        self.c[k] = self.x"},
-    ),
     "loop_accumulate": (
         Attempt("for k in Node:\n    self.x = self.x + 1"),
         "self.x += sum(... for k in Node)",
@@ -396,9 +394,9 @@ REFUSED = {
         {"act": SHIFT},
     ),
     "two_errors": (
-        Attempt(NOT_EMPTY + "self.x = Num(3)\nself.s = {n}\nself.q = self.q[1:]"),
-        "write Set({n})\nerror: ",
-        {"act": NOT_EMPTY + "self.x = Num(3)\nself.s = Set({n})\nself.q = self.q.tail"},
+        Attempt(NOT_EMPTY + "self.x = Num(3)\nself.s = {}\nself.q = self.q[1:]"),
+        "write set()\nerror: ",
+        {"act": NOT_EMPTY + "self.x = Num(3)\nself.s = set()\nself.q = self.q.tail"},
     ),
 }
 """Each attempt with a part of its advice, and with what follows this advice."""

@@ -77,15 +77,30 @@ def test_the_engines_agree_with_cpython(load_spec):
 @pytest.mark.parametrize(
     ("body", "error"),
     [
-        ("if x > 0: y = x; self.at = x\nelse: y = self.at\nself.mark = y", "valid only within"),
         ("if x > 0: y = x; z = x\nelse: y = self.at\nself.mark = z", "valid only within"),
-        ("if x > 0: s = self.seen\nelse: s = {x}\nself.seen = s", "plain Python set"),
-        ("if x > 0: s = self.seen\nelse: y = x; s = {y}\nself.seen = s", "plain Python set"),
-        ("if x > 0: y = None; y = x\nelse: y = x", "the type of `y` is unknown"),
-        ("if x > 0: y = x; x = None\nelse: y = x", "already has a value"),
-        ("y = x\nif x > 0: y = x\nelse: y = self.at", "already has a value"),
+        ("if x > 0: y = x; x = None\nelse: y = x", "is a parameter"),
     ],
 )
 def test_what_stays_refused(body, error, load_spec):
     with pytest.raises(SpecError, match=error):
         load_spec(spec_with(body))
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "if x > 0: s = self.seen\nelse: s = {x}\nself.seen = s",
+        "if x > 0: s = self.seen\nelse: y = x; s = {y}\nself.seen = s",
+        "if x > 0: y = None; y = x; self.mark = y",
+        "y = x\nif x > 1: y = 0\nelif x > 0: y += 1\nself.at = y",
+        "y = x\nz = self.at\nif x > 1: y = z; z = y + 1\nself.at, self.mark = y, z",
+        "y = self.mark\nif y is None: y = x\nself.at = y\nself.mark = x",
+        "y = x\nif x > 1: z = y; y = None\nself.mark = y",
+        "if x > 0: y = x; self.at = x\nelse: y = self.at\nself.mark = y",
+        "s = {x}\nif x > 1: s |= {self.at}\nself.seen = s",
+    ],
+)
+def test_a_name_may_be_set_again(body, load_spec, monkeypatch):
+    monkeypatch.setenv("IONIAN_PROGRAM", "python")
+    protocol = load_spec(spec_with(body)).P()
+    assert compare(protocol, Options(properties=(), deadlock=False))["violation"] is None

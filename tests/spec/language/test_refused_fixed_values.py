@@ -6,110 +6,127 @@ from textwrap import indent
 
 import pytest
 
-from tests.spec.language.refusals import DECLARATIONS, EXAMPLE, refusal
+from tests.spec.language.refusals import DECLARATIONS, EXAMPLE, NO_ADVICE, check_case, refusal
 
-NAME_THEM = "to name them, declare `class Node(Ordered)` or an enumeration"
-GET = "write S.get(key, default) with a dictionary"
+ORDERED = {"Node(Sort)": "Node(Ordered)"}
 
 FIXED = [
     (
         "{Node(0)}",
         "require(n in «S)",
-        f"`S` holds an element of Node, whose elements are interchangeable; {NAME_THEM}",
+        "`S` holds an element of Node, whose elements are interchangeable; to name them, declare `class Node(Ordered)` or an enumeration",
+        ORDERED,
     ),
     (
         "Message(Node(0), Term(0))",
         "self.sent |= {«S}",
-        f"`S` holds an element of Node, whose elements are interchangeable; {NAME_THEM}",
+        "`S` holds an element of Node, whose elements are interchangeable; to name them, declare `class Node(Ordered)` or an enumeration",
+        ORDERED,
     ),
     (
         "[True, False]",
         "require(«S[n])",
-        f"`S` numbers the elements of Node, which are interchangeable; {NAME_THEM}",
+        "`S` numbers the elements of Node, which are interchangeable; to name them, declare `class Node(Ordered)` or an enumeration",
+        ORDERED,
     ),
     (
         "{'a'}",
         "require(n in «S)",
         "`S` holds a `str`; use elements of ordered sorts, enumerations, records, numbers and sets of these",
+        {"{'a'}": "{Node(0)}", "Node(Sort)": "Node(Ordered)"},
     ),
     (
         "{Index(1)}",
         "require(self.term[n] in «S)",
         "`S` holds `1` of type Index; Term is needed here",
+        NO_ADVICE,
     ),
     (
         "{1, 2}",
         "require(all(self.term[n] != k for k in «S))",
         "`S` holds a set of plain numbers; write them as elements, such as Node(1), or only test them: x in S",
+        {"{1, 2}": "{Term(1), Term(2)}"},
     ),
     (
         "{(0, 1)}",
         "require(all(a < b for a, b in «S))",
         "`S` holds values of type int for `a`; go through the sort: for a in Node for b in Node if (a, b) in S",
+        "require(all(a < b for a in Term for b in Term if (a, b) in S))",
     ),
     (
         "{(Term(0), Term(1))}",
         "require(all(e == e for e in «S))",
         "`S` holds tuples; name their parts: for a, b in S",
+        "require(all(a == b for a, b in S))",
     ),
     (
         "{(Term(0), Term(1))}",
         "require(all(a == a for «(a, c), b in S))",
         "`for` takes plain names; write for a, b in S",
+        "require(all(a == b for a, b in S))",
     ),
     (
         "[[0, 1]]",
         "require((self.term[n], self.term[n]) in «S)",
         "`S` holds `[0, 1]`; a tuple of 2 values is needed for `(self.term[n], self.term[n])`",
+        {"[[0, 1]]": "[(0, 1)]"},
     ),
     (
         "set()",
         "require(all(e == e for e in «S))",
         "`S` is empty, so its members have no type; go through the sort: for x in Node if x in S",
+        "require(all(x == x for x in Node if x in S))",
     ),
     (
         "{None, Term(0)}",
         "require(all(e == e for e in «S))",
         "`S` holds a set with None; remove None",
+        {"{None, ": "{"},
     ),
     (
         "(Term(0), Term(0))",
         "require(sum(1 for t in «S) == 2)",
         "`S` holds a member twice; remove one, or write a set",
+        {"(Term(0), Term(0))": "{Term(0)}"},
     ),
     (
         "[Term(1), Term(0)]",
         "require(first(t for t in «S) == 0)",
         "the result depends on the order of `S`, because `first` takes a list as it is; go through the sort, with `if t in S`",
+        "require(first(t for t in Term if t in S) == 0)",
     ),
     (
         "{Role.IDLE: True}",
         "require(«S[self.role[n]])",
-        f"`S` has no entry for Role.BUSY; add one, or {GET}",
+        "`S` has no entry for Role.BUSY; add one, or write S.get(key, default) with a dictionary",
+        "require(S.get(self.role[n], False))",
     ),
     (
         "[True]",
         "require(«S[len(self.votes)])",
-        f"`S` may have no entry for a key of type int; {GET}",
+        "`S` may have no entry for a key of type int; write S.get(key, default) with a dictionary",
+        {"[True]": "{0: True}", "S[len(self.votes)]": "S.get(len(self.votes), False)"},
     ),
-    ("[True]", "require(«S[3])", "`S` has no entry for 3; add one"),
+    ("[True]", "require(«S[3])", "`S` has no entry for 3; add one", {"[True]": "[True] * 4"}),
     (
         "{Role.IDLE: 1}",
         "require(«S.get(self.role[n]) is None)",
         "`S` holds plain numbers; give `.get` a number as its default",
+        "require(S.get(self.role[n], 0) == 0)",
     ),
     (
         "{Role.IDLE: True, Role.BUSY: 1}",
         "require(«S[self.role[n]])",
         "`S` holds values of the types bool and int; use one type",
+        {"BUSY: 1": "BUSY: False"},
     ),
     (
         "{Role.IDLE: True}",
         "require(all(v for k, v in «S.items()))",
         "a spec cannot call `.items(...)` of a table; write S[key]; a dictionary also has `in`, `for` and .get(key, default)",
+        "require(all(S.get(k, False) for k in S))",
     ),
-    ("{Role.IDLE}", "«S.add(Role.BUSY)", "`S` is fixed; only a variable can change"),
-    ("set()", "self.votes = «S", "`S` is a plain Python set, which can change later; write Set(S)"),
+    ("{Role.IDLE}", "«S.add(Role.BUSY)", "`S` is fixed; only a variable can change", NO_ADVICE),
     (
         "()",
         "self.votes = «S",
@@ -119,18 +136,21 @@ FIXED = [
         "{0: True}",
         "x = Map(«S)",
         "`S` has keys that no map can have; write them as elements: Node(0)",
+        {"{0:": "{Term(0):"},
     ),
     (
         "Group(set())",
         "require(«S.members <= self.votes)",
         "`S` holds a plain Python set, which can change later; write Set({...}) for each set in it",
+        {"Group(set())": "Group(Set())"},
     ),
     (
         "Map({Role.IDLE: True, Role.BUSY: True})",
         "require(Role.IDLE in «S)",
         "`S` holds a `Map`; a set is needed here",
+        NO_ADVICE,
     ),
-    ("Term(-1)", "self.term[n] = «S", "`S` holds Term(-1); the first element is 0"),
+    ("Term(-1)", "self.term[n] = «S", "`S` holds Term(-1); the first element is 0", NO_ADVICE),
 ]
 
 OTHERS = """
@@ -144,33 +164,51 @@ CANNOT = "`enabled` cannot ask about `late`: "
 STATEMENTS = [
     (
         "require(«(n, n) in self.votes)",
-        "a tuple is compared with the members of `self.votes`; name a fixed set of pairs above the class, or use a set of records",
+        "`(n, n)` has type tuple[Node, Node]; a value of type Node is needed here",
+        NO_ADVICE,
     ),
-    ("require(n in «Message)", "`in` needs a set, got the type Message; remove the test"),
-    ("x = Map(«{Role.IDLE: True})", "this map has no entry for Role.BUSY; add one"),
+    ("require(n in «Message)", "`in` needs a set, got the type Message; remove the test", "pass"),
+    (
+        "x = Map(«{Role.IDLE: True})",
+        "this map has no entry for Role.BUSY; add one",
+        "x = Map({Role.IDLE: True, Role.BUSY: True})",
+    ),
     (
         "x = Map({Role.IDLE: True, «Role.IDLE: False})",
         "the key `Role.IDLE` is there twice; remove one",
+        {"IDLE: False": "BUSY: False"},
     ),
     (
         "x = Map({«n: True})",
         "the key `n` is not a fixed element; write an element such as Node(0) or Role.IDLE, or Map({k: value for k in Node})",
+        "x = Map({k: True for k in Node})",
     ),
-    ("x = Map({**«self.role})", "a map cannot use `**`; write each key with its value"),
+    (
+        "x = Map({**«self.role})",
+        "a map cannot use `**`; write each key with its value",
+        "x = Map({Role.IDLE: n, Role.BUSY: n})",
+    ),
     (
         "require(enabled(«self.act, n))",
         "`act` depends on whether it is enabled itself; write the guard that you mean as a method, and call that",
+        "require(self.flag)",
     ),
     ("require(enabled(«self.othre))", "`othre` is not an action; did you mean `other`?"),
     (
         "require(«enabled(self.other(n)))",
         "`enabled` takes an action, and then its arguments; write enabled(self.vote) or enabled(self.vote, n)",
+        "require(enabled(self.other, n))",
     ),
     (
         "require(«enabled(self.other, n, n))",
         "`other` has 1 parameter, got 2 arguments; remove some",
+        "require(enabled(self.other, n))",
     ),
-    ("require(«self.enabled(self.other))", "unknown method `enabled`; write enabled(self.act)"),
+    (
+        "require(«self.enabled(self.other))",
+        "unknown method `enabled`; write enabled(self.act)",
+        "require(enabled(self.other))",
+    ),
 ]
 
 LATE_GUARDS = [
@@ -202,16 +240,14 @@ def spec(body: str, fixed: str = "None") -> str:
     return f"{DECLARATIONS}S = {fixed}\n{EXAMPLE}{indent(body, ' ' * 8)}\n{OTHERS}"
 
 
-@pytest.mark.parametrize(("fixed", "body", "expected"), FIXED)
-def test_a_use_of_a_fixed_value_is_refused(load_spec, fixed, body, expected):
-    message, place = refusal(load_spec, spec(body, fixed))
-    assert message == place + expected
+@pytest.mark.parametrize("case", FIXED, ids=[case[0] for case in FIXED])
+def test_a_fixed_value_is_refused_with_advice_that_works(load_spec, case):
+    check_case(load_spec, lambda body: spec(body, case[0]), *case[1:])
 
 
-@pytest.mark.parametrize(("body", "expected"), STATEMENTS)
-def test_a_statement_is_refused(load_spec, body, expected):
-    message, place = refusal(load_spec, spec(body))
-    assert message == place + expected
+@pytest.mark.parametrize("case", STATEMENTS, ids=[case[0] for case in STATEMENTS])
+def test_a_statement_is_refused_with_advice_that_works(load_spec, case):
+    check_case(load_spec, spec, *case)
 
 
 @pytest.mark.parametrize(("body", "expected"), LATE_GUARDS)

@@ -22,7 +22,7 @@ UNGUARDED = [
     ("self.votes -= {«self.leader}", LEADER),
     ("self.votes = Set({n, «self.leader})", LEADER),
     ("self.log = self.log.append(Message(«self.leader, Term(0)))", LEADER),
-    ("require(«self.leader in self.votes)", LEADER),
+    ("require(self.term[«self.leader] == 0)", LEADER),
     ("x = self.leader\nself.votes |= {«x}", LOCAL),
     (
         "self.votes |= {«self.leader if self.flag else n}".replace("«self.leader", "«self.leader"),
@@ -36,7 +36,7 @@ UNGUARDED = [
     ),
     ("if self.leader is not None or self.flag:\n    self.votes |= {«self.leader}", LEADER),
     ("if not (self.leader is not None and self.flag):\n    self.votes |= {«self.leader}", LEADER),
-    ("require(self.leader is not None or «self.leader in self.votes)", LEADER),
+    ("require(self.leader is not None or self.term[«self.leader] == 0)", LEADER),
     (
         'require(self.leader is not None, rule="a rule may be removed")\nself.votes |= {«self.leader}',
         LEADER,
@@ -47,7 +47,7 @@ UNGUARDED = [
         LEADER,
     ),
     (
-        "require(self.leader is not None)\nfor k in Node:\n    if «self.leader in self.votes:\n        self.role[k] = Role.IDLE",
+        "require(self.leader is not None)\nfor k in Node:\n    if self.term[«self.leader] == 0:\n        self.role[k] = Role.IDLE",
         LEADER,
     ),
     ("self.votes = Set({«self.leader for k in Node if self.leader is None})", LEADER),
