@@ -53,7 +53,8 @@ Also in this folder:
 
 - `provable.py`, `selection.py`: check the protocol, and select the obligations.
 - `proof.py`, `processes.py`, `result.py`: run the provers, and sum up the result.
-- `formulas.py`, `comparisons.py`, `environment.py`: translate expressions.
+- `formulas.py`, `comparisons.py`, `sequences.py`, `environment.py`: translate expressions.
+- `small_numbers.py`: rewrites numbers such as `2` and `len(log)` as elements.
 - `extremes.py`: `min` and `max` of many values, and neighbours in a ring.
 - `needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not
   know.

@@ -40,7 +40,8 @@ Also in this folder:
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
 - `local_names.py`, `stores.py`: parse the statements that set local names, and variables.
-- `loops.py`, `gathering.py`: parse `for`. `helper_bodies.py` turns a helper into one expression.
+- `loops.py`, `gathering.py`, `ranges.py`: parse `for`.
+- `helper_bodies.py` turns a helper into one expression.
 - `syntax.py`: rewrites statements such as an early `return` before they are parsed.
 - `tuples.py`, `elements.py`: the IR for tuples, and for numbers that mean elements.
   `plain_values.py` has their conversions under CPython.

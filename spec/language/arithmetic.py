@@ -198,6 +198,12 @@ class Arithmetic(Binders):
                 one = self.after_evaluating([self.parse(argument.elt)], ir.Const(type=INT, value=1))
             return ir.Total(type=INT, binders=binders, body=one)
         of = self.value(argument)
+        if (
+            isinstance(argument, ast.Name)
+            and isinstance(of, ir.Name)
+            and of.name in self.env.lengths
+        ):
+            return self.env.lengths[of.name]
         if isinstance(of.type, TupleType):
             return self.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
         if not isinstance(of.type, (SetType, SeqType, WindowType)):

@@ -9,11 +9,13 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.annotations import read_type, type_of_class
 from ionian.spec.language.comparisons import Comparisons
 from ionian.spec.language.narrowing import shown
+from ionian.spec.language.ranges import range_binder
 from ionian.spec.language.tuples import tuple_of
 from ionian.spec.language.types import (
     INT,
     MapType,
     NoneType,
+    OptionType,
     RecordType,
     SeqType,
     SetType,
@@ -42,7 +44,12 @@ class Binders(Comparisons):
         with self.env.inner():
             binders = self.binders(node.generators)
             element = self._element(node.elt, wanted)
-        return ir.SetComprehension(type=SetType(element.type), element=element, binders=binders)
+            found = ir.SetComprehension(
+                type=SetType(element.type), element=element, binders=binders
+            )
+            if element in self.env.known:
+                self.env.without_none.add(found)
+        return found
 
     def _ListComp(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
         """A selection from a set or a sort has no order and no repetitions, so it is a set."""
@@ -54,7 +61,7 @@ class Binders(Comparisons):
                 self.convert(node, found.type)
                 return found
         members = ast.unparse(ast.SetComp(node.elt, node.generators))
-        instead = f"write {members} for a set, or put it directly inside len, sum, min or max"
+        instead = f"put it directly inside len or sum, or write {members} if a set will do"
         self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
 
     @staticmethod
@@ -99,6 +106,11 @@ class Binders(Comparisons):
             return self.fixed.binders(pairs, generator.target)
         if self.called_on_value(generator.iter) in ("items", "values"):
             return self._through_map(generator.target, generator.iter)
+        match generator.target, generator.iter:
+            case ast.Name(id=name), ast.Call(args=[_, *_], keywords=[]) as call if (
+                self._global(call.func) is range
+            ):
+                return [range_binder(self, name, call)]
         domain, type_ = self.domain(generator.iter)
         target = generator.target
         is_name = isinstance(target, ast.Name)
@@ -108,13 +120,22 @@ class Binders(Comparisons):
             assert isinstance(domain.sequence.type, (SeqType, WindowType))
             value = ir.At(type=domain.sequence.type.of, sequence=domain.sequence, position=value)
             self.env.entries[name] = value
+        if isinstance(domain, ir.SetDomain) and self._has_no_none(domain.set):
+            self.env.known |= {value}
         if not is_name:
             self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
 
+    def _has_no_none(self, members: ir.Expr) -> bool:
+        if isinstance(members, ir.Name):
+            members = self.env.values.get(members.name, members)
+        return bool(self.env.without_none) and members in self.env.without_none
+
     def _bind_parts(self, target: ast.expr, value: ir.Expr) -> None:
-        if isinstance(target, ast.Tuple):
-            value = self.coerce(target, value, content_of(value.type))
+        may_be_none = isinstance(value.type, OptionType) and value not in self.env.known
+        if isinstance(target, ast.Tuple) and may_be_none:
+            found = f"`{ast.unparse(target)}` cannot unpack a value that may be None"
+            self.source.error(target, found, "use one name, and check that it is not None")
         for name, part in self.unpacked(target, value):
             if not isinstance(name, ast.Name):
                 self.source.error(name, f"`for` cannot set `{ast.unparse(name)}`", "use a new name")
@@ -208,13 +229,6 @@ class Binders(Comparisons):
             sequence = self.value(node.func.value)
             if isinstance(sequence.type, (SeqType, WindowType)):
                 return ir.IndexDomain(sequence), sequence.type.index
-        if isinstance(node.func, ast.Name) and node.func.id == "range":
-            self.source.error(
-                node,
-                "a spec cannot use `range`",
-                "go through log.indices(), which count from 1, or through an ordered sort with "
-                "a condition: `for i in Index if i <= last`",
-            )
         return None
 
 

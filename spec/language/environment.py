@@ -43,6 +43,12 @@ class Environment:
 
         For example, `for x in sequence` binds a position, and x is the entry there.
         """
+        self.values: dict[str, ir.Expr] = {}
+        """The expression that each local name was set to, by its unique form."""
+        self.lengths: dict[str, ir.Expr] = {}
+        """The same for the length of a list, of which the name itself holds only the set."""
+        self.without_none: set[ir.Expr] = set()
+        """The set comprehensions of Options whose filters exclude None."""
         self.above_loop: set[str] = set()
         """The local names that are set above the `for` around this place."""
         self.aliases: dict[str, str] = {}

@@ -10,16 +10,18 @@ from __future__ import annotations
 import ast
 import copy
 import inspect
+from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.annotations import read_value_type
 from ionian.spec.language.expressions import ExpressionParser
+from ionian.spec.language.fixed_constants import number
 from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.narrowing import after
 from ionian.spec.language.plain_values import conversion_to
-from ionian.spec.language.syntax import stored_names, written_out
+from ionian.spec.language.syntax import stored_names, uses_of_list, written_out
 from ionian.spec.language.tuples import is_split, rebuilt
-from ionian.spec.language.types import SeqType, SetType, Type, closure, is_undecided
+from ionian.spec.language.types import INT, SeqType, SetType, Type, closure, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
@@ -145,6 +147,10 @@ class LocalNames(ExpressionParser):
 
     def lets(self, node: ast.stmt) -> list[ir.Let]:
         """The IR of a statement that only sets names."""
+        match node:
+            case ast.Assign(targets=[ast.Name(id=name)], value=ast.ListComp() as entries):
+                if lets := self._list(node, name, entries):
+                    return lets
         node = _completed(node, set(self.env.locals))
         self._refuse_shared_change(node)
         texts = {name: _value_of(name, node) for name in names_set_by(node)}
@@ -156,6 +162,23 @@ class LocalNames(ExpressionParser):
             if any(isinstance(t, SetType | SeqType) for t in closure([values[name].type])):
                 for shared in sorted(set(_shared_by(text)) - {name}):
                     self.env.aliases |= {shared: name, name: shared}
+        return lets
+
+    def _list(self, node: ast.stmt, name: str, entries: ast.ListComp) -> list[ir.Let]:
+        """A list as the set of its entries and their number. Empty if the method needs more."""
+        assert self.env.method is not None
+        tree, place = self.env.method.tree, self.source.place(node)
+        uses = uses_of_list(name, tree)
+        if "other" in uses or stored_names(tree).count(name) > 1:
+            return []
+        members = self._SetComp(entries, None)
+        assert isinstance(members, ir.SetComprehension)
+        lets = self._let(node, name, replace(members, place=place))
+        if "length" in uses:
+            total = ir.Total(type=INT, binders=members.binders, body=number(1), place=place)
+            counting, length = self.evaluated_once("length", total, place)
+            self.env.lengths[self.env.locals[name][0]] = length
+            lets += counting
         return lets
 
     def _refuse_shared_change(self, node: ast.stmt) -> None:
@@ -205,7 +228,9 @@ class LocalNames(ExpressionParser):
         self._check_name(node, name)
         place = self.source.place(node)
         if not is_split(value.type) and not is_undecided(value.type):
-            return [ir.Let(name=self.env.bind(name, value.type), value=value, place=place)]
+            unique = self.env.bind(name, value.type)
+            self.env.values[unique] = value
+            return [ir.Let(name=unique, value=value, place=place)]
         lets, named = self.evaluated_once(name, value, place)
         # This name is not in the IR, so it must not use up one that is.
         self.env.locals[name] = self.env.unique(f"{name}!"), value.type

@@ -88,22 +88,21 @@ def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
     binder, place = loop.binder, loop.place
     if isinstance(binder.domain, ir.SortDomain) and not binder.filters:
         return [loop]
+    element = ir.Name(type=binder.type, name=binder.name, place=place)
     members: ir.Expr
     if isinstance(binder.domain, ir.SetDomain):
         members = binder.domain.set
     else:
-        each = ir.Name(type=binder.type, name=parser.env.unique("each"))
-        binders = (replace(binder, name=each.name),)
-        members = ir.SetComprehension(type=SetType(each.type), element=each, binders=binders)
+        members = ir.SetComprehension(type=SetType(binder.type), element=element, binders=(binder,))
     before = []
-    if ir.reads(members) & ir.written(loop) or ir.may_lack_value(members):
+    is_plain = isinstance(binder.domain, ir.SetDomain) and not ir.may_lack_value(members)
+    if not is_plain or ir.reads(members) & ir.written(loop):
         # Python evaluates the set once, before the first pass.
         before.append(ir.Let(name=parser.env.unique("members"), value=members, place=place))
         members = ir.Name(type=members.type, name=before[0].name, place=place)
-    element = ir.Name(type=binder.type, name=binder.name, place=place)
     test = ir.Member(type=BOOL, element=element, set=members, place=place)
     body = (ir.If(condition=test, then=loop.body, otherwise=(), place=place),)
-    whole = replace(binder, domain=ir.SortDomain(binder.type))
+    whole = replace(binder, domain=ir.SortDomain(binder.type), filters=())
     return [*before, replace(loop, binder=whole, body=body)]
 
 

@@ -75,7 +75,7 @@ class Names(Sequences):
         if any(self._global(node) is owner for owner in self.definitions.members.owners):
             instead = "write self.name for a member, or super().name(...) for an inherited method"
             self.source.error(node, f"`{node.id}` is a class, not a state", instead)
-        if node.id in self.source.local:
+        if node.id in self.source.local and node.id not in self.source.names:
             found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
             instead = "set it above, or in each branch of the `if`"
             self.source.error(node, found, instead)

@@ -20,6 +20,14 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import Map, Ordered, Seq, Undefined, sort_key
 from ionian.spec.language.values.tuples import stored_tuple
 
+
+def _demand_member(is_member: bool) -> bool:
+    if not is_member:
+        raise Undefined("`remove` needs a member of the set; `discard` does not")
+    return True
+
+
+IS_MEMBER = Conversion("__is member__", _demand_member)
 TUPLE = Conversion("__as tuple__", lambda parts: stored_tuple(*parts))
 ASCENDING = Conversion("__ascending__", functools.partial(sorted, key=sort_key))
 """For a loop over a set. Its order decides whether a guard or an error ends the step."""
@@ -32,6 +40,17 @@ def conversion_to(type_: Type) -> Conversion:
     # The members of a set, and the entries of a map, have conversions of their own.
     name = type(type_).__name__ if isinstance(type_, SetType | MapType) else type_
     return Conversion(f"__as {name}__", functools.partial(_converted, type_))
+
+
+def conversion_of_range(sort: SortType, includes_bound: bool) -> Conversion:
+    """The conversion of a range to elements (`ranges.py`)."""
+
+    def elements(numbers: range) -> list[Any]:
+        if numbers.stop - includes_bound >= len(sort.cls):
+            raise Undefined(f"{numbers} ends beyond the last {sort} of the scope")
+        return [sort.cls(number) for number in numbers]
+
+    return Conversion(f"__as range of {sort}, {includes_bound}__", elements)
 
 
 def _converted(type_: Type, value: Any) -> Any:

@@ -304,8 +304,6 @@ class BodyParser(Stores):
             match self.value(call.func.value).type, call.func.attr:
                 case MapType(), _:
                     instead = f"write {owner}[key] = value"
-                case SetType(), "remove":
-                    instead = f"write {owner} -= {{{given}}}"
                 case SetType(), _:
                     instead = f"write {owner} |= other, -= other or &= other"
                 case SeqType(), "pop":

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import ast
+import copy
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ionian.spec.language import ir
 from ionian.spec.language.arithmetic import SET_OPERATORS
+from ionian.spec.language.edge.conditions import TRUE, defined_if
 from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.local_names import LocalNames
 from ionian.spec.language.narrowing import after
 from ionian.spec.language.operators import map_form
+from ionian.spec.language.plain_values import IS_MEMBER
 from ionian.spec.language.syntax import Parsed, used_as, written_out
 from ionian.spec.language.tuples import parts, tuple_of
 from ionian.spec.language.types import (
@@ -38,6 +41,7 @@ class _Method(NamedTuple):
 _IN_PLACE = {
     "add": _Method(SetType, ast.BitOr(), ast.Set),
     "discard": _Method(SetType, ast.Sub(), ast.Set),
+    "remove": _Method(SetType, ast.Sub(), ast.Set),
     "update": _Method(SetType, ast.BitOr(), None),
     "append": _Method(SeqType, ast.Add(), lambda entries: ast.List(entries, ast.Load())),
 }
@@ -176,8 +180,17 @@ class Stores(LocalNames):
         variable = ast.unparse(owner.value if isinstance(owner, ast.Subscript) else owner)
         if alias := self.env.aliases.get(variable):
             self.source.error(call, f"in Python, this may also change `{alias}`", instead)
-        self.source.edits[Site.of(node)] = change
-        return self._augmented(change)
+        if name != "remove":
+            self.source.edits[Site.of(node)] = change
+            return self._augmented(change)
+        place, is_member = self.source.place(node), ast.Compare(given, [ast.In()], [owner])
+        test = self.parse(ast.copy_location(is_member, node))
+        checks, _ = self.evaluated_once("removed", defined_if(test, TRUE, place), place)
+        self.source.edits[Site.of(is_member)] = IS_MEMBER
+        self.source.edits[Site.of(node)] = ast.copy_location(
+            ast.If(is_member, [copy.deepcopy(change)], []), node
+        )
+        return [*checks, *self._augmented(change)]
 
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)

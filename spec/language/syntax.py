@@ -8,6 +8,8 @@ from collections.abc import Sequence
 
 from ionian.spec.language import ir
 
+_IGNORE_REPEATS = ("all", "any", "min", "max", "set", "Set", "frozenset", "bool", "require")
+
 
 class Parsed(ast.expr):
     """A part of the expression `value` that has no text of its own, such as a value of a tuple."""
@@ -108,3 +110,24 @@ def _always_set(node: ast.AST) -> set[str]:
         then, otherwise = (set[str]().union(*map(_always_set, b)) for b in (node.body, node.orelse))
         return then & otherwise
     return set(stored_names(node)) if isinstance(node, ast.Assign | ast.AnnAssign) else set()
+
+
+def uses_of_list(name: str, tree: ast.AST) -> set[str]:
+    """How a function uses a list: for its `length`, as a `set`, or in an `other` way."""
+    kinds: dict[ast.expr, str] = {}
+    for node in ast.walk(tree):
+        match node:
+            case ast.Call(func=ast.Name(id="len"), args=[given]):
+                kinds[given] = "length"
+            case ast.Call(func=ast.Name(id=function), args=[given]) if function in _IGNORE_REPEATS:
+                kinds[given] = "set"
+            case ast.If(test=given) | ast.IfExp(test=given) | ast.UnaryOp(operand=given):
+                kinds[given] = "set"
+            case ast.Compare(ops=[ast.In() | ast.NotIn()], comparators=[given]):
+                kinds[given] = "set"
+            case ast.BoolOp():
+                kinds |= dict.fromkeys(node.values, "set")
+            case ast.SetComp() | ast.GeneratorExp() if node in kinds or type(node) is ast.SetComp:
+                kinds |= {loop.iter: "set" for loop in node.generators}
+    uses = (n for n in ast.walk(tree) if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Load))
+    return {kinds.get(use, "other") for use in uses if use.id == name}

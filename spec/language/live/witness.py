@@ -21,7 +21,20 @@ from ionian.spec.language.live.value_classes import compare_types
 from ionian.spec.language.source import find_class_text
 
 _HOOKS = ("__getattribute__", "__setattr__")
-_BUILTINS = ("all", "any", "min", "max", "len", "sum", "int", "bool", "set", "frozenset", "super")
+_BUILTINS = (
+    "all",
+    "any",
+    "min",
+    "max",
+    "len",
+    "sum",
+    "int",
+    "bool",
+    "set",
+    "range",
+    "frozenset",
+    "super",
+)
 
 
 def compare(cls: type, base: type, reading: Reading) -> None:

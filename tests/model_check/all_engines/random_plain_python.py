@@ -109,7 +109,8 @@ FORMS = {
     "Q": "$Q + [$T]; $Q[:-1]; $Q[:]; $Q if $B else []",
     "B": "$P < $P; $P >= $P; $P == $P; $P in [$P, $P]; self.is_newer($P, $P); $S < $S; $T in $Q; "
     "(n, $T) in self.sent; self.all_reached($S, $T); $I <= $I; $S.isdisjoint($S); "
-    "self.held == $P; any([u > $T for u in $Q])",
+    "self.held == $P; any([u > $T for u in $Q]); bool(self.held); "
+    "all(self.log[i] > $T for i in range(1, len(self.log) + 1))",
 }
 COUNTING = {
     "T": "len($S); sum(u > $T for u in $Q); len([u for u in $Q if $B]); max(0, len($S) - 1)",
@@ -123,6 +124,9 @@ STATEMENTS = (
     "a, b = $P\nself.pair = a, b; a: Term = $T\na += 1\nself.x = a; if $B:\n    return; "
     "a = $T\nif $B:\n    a = $T\nself.x = a; "
     "e = $T\nif $B:\n    self.nodes = $S\n    e = $T\nself.terms[n] = e; "
+    "self.nodes.remove(n); for t in range(self.x):\n    self.sent.add((n, t)); "
+    "some = [u for _, u in self.sent if $B]\nif some:\n    self.x = max(some); "
+    "many = [u for u in $Q]\nself.flag = len(many) > len(set(many)); "
     "c = None\nif $B:\n    c = self.pair\nself.held = c; "
     "if $B:\n    a, d = $T, $S\nelse:\n    d = set()\n    a = $T\nself.x, self.nodes = a, d; "
     "for k in $S:\n    self.terms[k] = max(self.terms[k], self.x); "
@@ -148,7 +152,8 @@ def text_of(chance, counts):
         forms = FORMS[kind] + (f"; {COUNTING[kind]}" if counts and kind in COUNTING else "")
         return filled(chance.choice(forms.split("; ")), depth - 1)
 
-    statements = chance.sample(STATEMENTS.split("; "), 3)
+    forms = [form for form in STATEMENTS.split("; ") if counts or "len(" not in form]
+    statements = chance.sample(forms, 3)
     lines = [filled(statement, chance.choice([1, 1, 2])) for statement in statements]
     body = indent("\n".join([*lines, "self.flag = not self.flag\n"]), " " * 8)
     return CLASS.replace("CONDITION", value("B", 2)) + body
@@ -184,6 +189,7 @@ def without_ionian(text, nodes):
     """The class in plain Python. A variable holds a value, so no two share a mutable set."""
     text = re.sub(r"\.add\((.*)\)", r" |= {\1}", text).replace(".discard(n)", " -= {n}")
     text = text.replace("([(", "(Log() + [(").replace("else []", "else Log()")
+    text = text.replace(".remove(n)", " -= {{k: k for k in self.nodes}[n]}")
     names = {"Protocol": object, "Scope": dict, "Node": nodes, "require": require, "Log": Log}
     exec(re.sub(r"@\w+", "", text), names)
 
@@ -204,7 +210,7 @@ def compare_plain(protocol, text, state, met):
         try:
             frame.act(node)
             expected = vars(frame)
-        except (NotEnabled, IndexError, ValueError):
+        except (NotEnabled, LookupError, ValueError):
             expected = None
         try:
             after = protocol.outcome(state, step)

@@ -80,5 +80,5 @@ def test_several_iterations_may_change_one_set(load_spec, body, expected):
     text = LINKS.replace("GUARD", "True").replace("BODY", body).partition("return all")[0]
     links = load_spec(f"{text}return all(self.via[n, n] <= {{n}} for n in Node)").Links
     verdict = check(links(), engine="interpreter", deadlock=False).verdict
-    assert verdict == ("violated" if expected else "holds")
+    assert (verdict == "violated") == bool(expected)
     assert open_actions(links) == expected

@@ -114,9 +114,9 @@ CASES = [
         "self.term = {k: 0 for k in Node}\nx = n",
     ),
     (
-        "x = «[m.term for m in self.sent]",
-        "a spec cannot keep a list that may repeat values; write {m.term for m in self.sent} for a set, or put it directly inside len, sum, min or max",
-        "x = {m.term for m in self.sent}\ny = len([m.term for m in self.sent])",
+        "x = «[m.term for m in self.sent]\ny = sum(x)",
+        "a spec cannot keep a list that may repeat values; put it directly inside len or sum, or write {m.term for m in self.sent} if a set will do",
+        "x = {m.term for m in self.sent}\ny = sum([m.term for m in self.sent])",
     ),
     ("self.votes = «{}", "`{}` is a dictionary without keys; write set()"),
     (
@@ -188,8 +188,17 @@ CASES = [
         "x = any(k == n for k in Node)",
     ),
     (
-        "«self.votes.remove(n)",
-        "`self.votes.remove(n)` has no effect in an action; write self.votes -= {n}",
+        "for i in «range(len(self.log)): pass",
+        "`range(len(self.log))` begins at 0, but positions count from 1; write range(1, len(self.log) + 1)",
+    ),
+    (
+        "x = {(n, n) if self.flag else None}\nfor «a, b in x: pass",
+        "`(a, b)` cannot unpack a value that may be None; use one name, and check that it is not None",
+        "x = {(n, n) if self.flag else None}\nfor p in x: require(p is not None)",
+    ),
+    (
+        "x = first(t for t in Term if t > 0)\nrequire(«x)",
+        "`x` has type Option[Term]; a bool is needed here: write `x is not None`",
     ),
     (
         "«self.votes.clear()",

@@ -111,8 +111,8 @@ STATEMENTS = [
     ),
     (
         "for k in «range(3): pass",
-        "a spec cannot use `range`; go through log.indices(), which count from 1, or through an ordered sort with a condition: `for i in Index if i <= last`",
-        "for k in self.log.indices(): pass",
+        "`range` needs bounds that are elements of an ordered sort, and takes no step; go through the sort: `for i in Index if i <= last`",
+        "x = {i for i in Index if i <= 2}",
     ),
     (
         "for k in «Message: pass",
@@ -411,10 +411,6 @@ STATEMENTS = [
         'self.flag = in_force("vote once per term")',
     ),
     (
-        "require(«self.leader)",
-        "`self.leader` has type Option[Node]; a bool is needed here: write `self.leader is not None`",
-    ),
-    (
         "require(«self.term[n])",
         "`self.term[n]` has type Term; a bool is needed here: write `self.term[n] != 0`",
     ),
@@ -593,7 +589,9 @@ def test_all_errors_are_told_at_once(load_spec: Callable[[str], ModuleType]) -> 
     messages = str(caught.value).split("\nerror: ")
     assert [
         word in message
-        for word, message in zip(["`3` is", "`n` has", "`nope`", "number 1"], messages, strict=True)
+        for word, message in zip(
+            ["`3` has", "`n` has", "`nope`", "number 1"], messages, strict=True
+        )
     ] == [True] * 4
     assert [int(message.split(":")[1]) - caught.value.line for message in messages] == [0, 1, 2, 7]
 
