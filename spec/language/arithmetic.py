@@ -221,7 +221,7 @@ class Arithmetic(Binders):
         return self._counted(argument)
 
     def _counted(self, node: ast.expr) -> ir.Expr:
-        """A plain number for `int` or `sum`, which count True as 1."""
+        """A plain number for `int`, which counts True as 1."""
         found = self.parse(node)
         if found.type != BOOL:
             return self.number(node, found)
@@ -248,5 +248,11 @@ class Arithmetic(Binders):
     def _sum(self, node: ast.Call, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
         with self.env.inner():
             binders = self.binders(generator.generators)
-            body = self._counted(generator.elt)
+            body = self.parse(generator.elt)
+            if body.type == BOOL:
+                # As a filter, the reductions can see that the sum rises with the condition.
+                *outer, last = binders
+                binders = (*outer, replace(last, filters=(*last.filters, body)))
+                body = ir.Const(type=INT, value=1)
+            body = self.number(generator.elt, body)
         return ir.Total(type=INT, binders=binders, body=body)

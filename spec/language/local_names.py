@@ -244,7 +244,7 @@ class LocalNames(ExpressionParser):
         lets: list[ir.Let] = []
 
         def named(part: ir.Expr) -> ir.Expr:
-            if isinstance(part, ir.Const | ir.Name) or is_undecided(part.type):
+            if is_undecided(part.type):
                 return part
             lets.append(ir.Let(name=self.env.unique(name), value=part, place=place))
             return ir.Name(type=part.type, name=lets[-1].name, place=place)

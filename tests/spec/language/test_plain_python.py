@@ -5,7 +5,7 @@ import pickle
 import pytest
 
 from ionian import SpecError, check, prove
-from ionian.cli.main import main
+from ionian.cli.main import run
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.shared.verdicts.redefined import replaced_helpers
 from ionian.spec.language.live.conversions import written_code
@@ -65,16 +65,16 @@ def test_each_engine_accepts_it(load_spec):
     register = load_spec(SPEC).Register
     assert check(register(), engine="native", workers=1).verdict == "holds"
     assert len(bmc(register(without=("terms rise",)), 3).trace.steps) == 2
-    assert prove(register, workers=1).verdict == "proved"
-    assert prove(register, workers=1, without=["terms rise"]).verdict != "proved"
+    assert prove(register).verdict == "proved"
+    assert prove(register, without=["terms rise"]).verdict != "proved"
 
 
 def test_a_run_with_tuples_is_shown_saved_and_replayed(load_spec, tmp_path, capsys):
-    spec, run = load_spec(SPEC).__file__, str(tmp_path / "run.itf.json")
+    spec, saved = load_spec(SPEC).__file__, str(tmp_path / "run.itf.json")
     options = ["--without", "terms", "--engine", "interpreter"]
-    assert main(["check", spec, *options, "--itf", run, "--html", str(tmp_path / "run.html")]) == 1
+    assert run(["check", spec, *options, "--itf", saved, "--html", str(tmp_path / "run.html")]) == 1
     assert "stamp = (1, 1)" in capsys.readouterr().out
-    assert main(["check", spec, *options, "--from", run, "--at", "1"]) == 1
+    assert run(["check", spec, *options, "--from", saved, "--at", "1"]) == 1
 
 
 def test_a_state_holds_elements_and_can_be_sent_to_a_worker(load_spec):
