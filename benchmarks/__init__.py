@@ -14,6 +14,7 @@ With `--write`, these programs replace their sections of docs/performance.md:
 Targets and comparisons with an earlier release are only printed:
 
 - `diagrams.py`, with `against_release.py`: searches over diagrams, beside those over single states.
+- `certificates.py`: `check` with and without certification.
 - `in_turns.py`: the cores and `refine impl`.
 
 Also in this folder:

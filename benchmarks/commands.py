@@ -19,7 +19,8 @@ _CHECKS = """\
 `python -m benchmarks.commands checks`. {machine}
 
 Each command runs once, from start to exit, on all cores and with an empty cache. So its time
-includes compiling and the audit. Memory is that of all its processes together.
+includes compiling, the certificate and the audit.
+Memory is that of all its processes together.
 [The evidence](evidence.md#checked) has the numbers of states.
 
 {rows}

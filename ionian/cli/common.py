@@ -82,6 +82,12 @@ search_options = together(
         help="Skip a state that was seen with more messages (default: on with --eager).",
     ),
     boxes_option,
+    click.option(
+        "--certify/--no-certify",
+        default=True,
+        help="Let a separate checker verify the result of a search that drops messages "
+        "(default: on).",
+    ),
     workers_option,
     click.option(
         "--max-memory",

@@ -21,6 +21,7 @@ from ionian.report.counterexample import print_end, print_images, print_trace
 from ionian.report.printing import console, print_judgement, print_origin, put
 
 BOX = "sets of states; --no-boxes counts single states"
+CERTIFIED = "; certified"
 _LIKELY = 1e-6
 """If the probability of a fingerprint collision is at least this, the verdict names it."""
 _MANY = 10**8
@@ -96,7 +97,7 @@ def _searched(result: Result) -> str:
             for name, size in result.origin.scope.sizes.items()
             if wider[name] != size
         ]
-    return ", ".join([*found, duration(result.compile_seconds + result.seconds)])
+    return ", ".join([*found, duration(result.total_seconds)])
 
 
 def _states(result: Result) -> str:
@@ -129,6 +130,8 @@ def reductions(result: Result) -> list[str]:
 def _print_reductions(out: Console, result: Result) -> None:
     if used := reductions(result):
         put(out, f"reductions: {', '.join(used)}", 0, style="dim")
+    if result.certified:
+        put(out, f"certificate: checked in {duration(result.certify_seconds)}", 0, style="dim")
     if result.loose:
         loose = ", ".join(result.loose)
         put(out, f"the boxes also hold unreachable states; loose: {loose}", 0, style="dim")
@@ -244,7 +247,9 @@ def _where(result: Result) -> str:
             if result.properties == (DEADLOCK,)
             else "no error was found, but the spec has no property to check"
         )
-    return checked
+    if result.certified and result.temporal:
+        return f"{checked}; safety is certified"
+    return checked + CERTIFIED * result.certified
 
 
 def _shortest(result: Result) -> str:
@@ -296,6 +301,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         return
     where = f"in every reachable state of this scope{depth}"
     found = f"every step is a step of {result.abstract} or a stutter, {where}"
+    found += CERTIFIED * result.certified
     print_judgement(out, result, found, "; but ")
 
 

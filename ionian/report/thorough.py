@@ -12,7 +12,7 @@ from rich.text import Text
 from ionian.model_check.checking.thorough import Climb
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
-from ionian.report.check import BOX, print_result, reductions
+from ionian.report.check import BOX, CERTIFIED, print_result, reductions
 from ionian.report.printing import print_judgement, put
 from ionian.spec.language import Rung
 
@@ -39,7 +39,7 @@ def print_rung(out: Console, climb: Climb, rung: Rung) -> None:
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
     if result.boxes != climb.results[0].boxes:
         verdict += f" (counts {unit})"
-    seconds = duration(result.compile_seconds + result.seconds)
+    seconds = duration(result.total_seconds)
     out.print(row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
 
 
@@ -65,7 +65,7 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
     for warning in dict.fromkeys(text for result in green for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()
-    print_judgement(out, climb, _meaning(climb), "; but ")
+    print_judgement(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
 
 
 def _meaning(climb: Climb) -> str:

@@ -38,6 +38,7 @@ def check(
     cover: bool = False,
     boxes: bool = False,
     diagrams: bool | None = False,
+    certify: bool = True,
     workers: int = 1,
     max_depth: int | None = None,
     max_memory: int | None = None,
@@ -67,6 +68,7 @@ def check(
     then not checked. `cover` includes `eager`, and leaves out states that only lack messages. With
     `save`, `on` or the interpreter, it is left out with a warning. `boxes` includes `cover`, and
     keeps a set of local states for each node if the spec allows that, also with `save` and `on`.
+    A separate checker certifies the verdict of these three searches, unless `certify=False`.
     `diagrams` counts all states without listing them; None does so once the search is large.
     `on="ray"` explores on the machines of a Ray cluster. `max_memory` is in bytes, `max_time` in
     seconds. An unfinished search can go on from the folder of `save`. `start` begins at the last
@@ -92,6 +94,7 @@ def check(
         cover=cover,
         boxes=boxes,
         diagrams=diagrams,
+        certify=certify,
         workers=workers,
         max_depth=max_depth,
         max_memory=max_memory,

@@ -49,6 +49,7 @@ def refine(
     eager: bool = False,
     cover: bool = False,
     boxes: bool = False,
+    certify: bool = True,
     workers: int = 1,
     max_depth: int | None = None,
     max_memory: int | None = None,
@@ -69,6 +70,7 @@ def refine(
         eager=eager or cover,
         cover=cover,
         boxes=boxes,
+        certify=certify,
         workers=workers,
         max_depth=max_depth,
         max_memory=max_memory,
@@ -96,7 +98,12 @@ def _refine_by_all(
             further = _refine_by(protocol, replace(options, refinement=other.name, save=None), on)
             if further.verdict != "holds":
                 return further
-            result = replace(result, checked=result.checked + further.checked)
+            result = replace(
+                result,
+                checked=result.checked + further.checked,
+                certified=result.certified and further.certified,
+                not_certified=result.not_certified or further.not_certified,
+            )
     return result
 
 

@@ -31,6 +31,11 @@ class Climb(EngineResult):
         """The results of the rungs that hold."""
         return [result for result in self.results if result]
 
+    @property
+    def certified(self) -> bool:
+        """Whether the verdict of each scope is certified."""
+        return len(self.green) == len(self.ladder.rungs) and all(r.certified for r in self.green)
+
     def grounds(self) -> Grounds:
         """A rung without a green verdict of its own counts as skipped."""
         green = self.green
@@ -59,6 +64,11 @@ class Climb(EngineResult):
             )
         if ladder.on_no_rung:
             yield Caveat("never_reached", f"no rung tests: {ladder.written(ladder.on_no_rung)}")
+        if any(result.certified for result in self.green):  # otherwise `of_spec` has the reason
+            others = (
+                f"{r.origin.scope} ({r.not_certified})" for r in self.green if r.not_certified
+            )
+            yield from naming("skipped", "not certified", others)
         reached: dict[str, bool] = {}
         for result in self.green:
             for name, count in result.coverage.items():
@@ -93,7 +103,7 @@ class Climb(EngineResult):
         climbed = zip(self.ladder.rungs, self.results, strict=False)
         rungs = [{"shows": rung.shows, **as_json(result)} for rung, result in climbed]
         return self.select(
-            *("verdict", "stopped", "objection", "seconds", "explanation", "trace"),
+            *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),
             property=self.property or None,
             untested_rules=self.ladder.on_no_rung,
             rungs=rungs,
@@ -118,7 +128,7 @@ def climb(
         for rung in found.ladder.rungs:
             result = search(spec(rung.scope, without=tuple(protocol.without)))
             found.results.append(result)
-            found.seconds += result.compile_seconds + result.seconds
+            found.seconds += result.total_seconds
             found.origin = result.origin
             found.trace, found.explanation = result.trace, result.explanation
             found.stopped = result.stopped or found.stopped

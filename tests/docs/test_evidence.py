@@ -55,3 +55,15 @@ def test_planted_mistakes_are_counted() -> None:
         flags=re.MULTILINE,
     )
     assert f" {len(rows)} planted mistakes are found" in EVIDENCE
+
+
+def test_the_trusted_lines_are_counted():
+    rows = re.findall(
+        r"^\| (.*) \| ([\d,]+) \|$", EVIDENCE.partition("# Certified verdicts")[2], re.M
+    )
+    assert len(rows) == 4
+    for parts, stated in rows:
+        paths = [ROOT / "docs" / link for link in re.findall(r"\]\((.*?)\)", parts)]
+        files = [f for path in paths for f in (path.rglob("*.py") if path.is_dir() else [path])]
+        lines = sum(file.read_bytes().count(b"\n") for file in files)
+        assert int(stated.replace(",", "")) == pytest.approx(lines, rel=0.15), parts

@@ -37,6 +37,18 @@ def caught(ionian):
 
 
 @pytest.fixture
+def rejected(ionian, caught):
+    """The certificate is rejected. Without one, the audit objects."""
+
+    def demand(command, finding):
+        status, text = ionian(command)
+        assert (status, "was rejected" in text) == (1, True)
+        caught(f"{command} --no-certify", 1, finding)
+
+    return demand
+
+
+@pytest.fixture
 def miscompile(monkeypatch):
     def plant(old, new):
         original = Program._text
@@ -115,7 +127,7 @@ def test_symmetry_that_does_not_hold(monkeypatch, caught):
 
 
 @pytest.mark.parametrize("engine", ["native", "interpreter"])
-def test_a_local_name_after_skipped_stores(engine, monkeypatch, caught, changed):
+def test_a_local_name_after_skipped_stores(engine, monkeypatch, rejected, changed):
     let = Possibilities._let
 
     def stale(self, s, rest, world):
@@ -124,20 +136,20 @@ def test_a_local_name_after_skipped_stores(engine, monkeypatch, caught, changed)
 
     monkeypatch.setattr(Possibilities, "_let", stale)
     path = changed("eager_stale_cell.py")
-    caught(f"check {path} --eager --engine {engine}", 1, "drops a message that matters to `reset`")
+    rejected(f"check {path} --eager --engine {engine}", "drops a message that matters to `reset`")
 
 
-def test_a_large_sort_that_seems_empty(monkeypatch, caught, changed):
+def test_a_large_sort_that_seems_empty(monkeypatch, rejected, changed):
     neighbour = Possibilities._Neighbour
 
     def lost(self, e, world):
         return neighbour(self, e, world) if values(self.protocol, e.type) else []
 
     monkeypatch.setattr(Possibilities, "_Neighbour", lost)
-    caught(f"check {changed('eager_large_sort.py')} --eager", 1, "drops a message")
+    rejected(f"check {changed('eager_large_sort.py')} --eager", "drops a message")
 
 
-def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
+def test_a_message_that_disables_a_step(monkeypatch, rejected, changed):
     path = changed(
         "eager_stale_cell.py",
         {"        self.was_reset = True\n": ""},
@@ -146,8 +158,8 @@ def test_a_message_that_disables_a_step(monkeypatch, caught, changed):
     )
     for module in (messages, importlib.import_module("ionian.model_check.explore.prepare.stage")):
         monkeypatch.setattr(module, "message_sets", lambda _, o: frozenset(["resets"] * o.eager))
-    caught(f"check {path} --eager --no-cover", 1, "first changes `give_up`")
-    caught(f"check {path} --eager", 1, "cannot do `give_up`")
+    rejected(f"check {path} --eager --no-cover", "first changes `give_up`")
+    rejected(f"check {path} --eager", "first changes `give_up`")
 
 
 @pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])

@@ -77,6 +77,7 @@ MOVED = {
     **_into(_NATIVE, f"{_SEARCH}.storing", "chunks saved upgrade visited"),
     **_into(_NATIVE, "model_check.liveness", "state_graph=compiled_graph"),
     **_into(_NATIVE, "model_check.simulation", "audited_walks"),
+    **_into(f"{_NATIVE}.storing", f"{_NATIVE}.compiling", "pages"),
     **_into(f"{_NATIVE}.compiling", f"{_SEARCH}.program", "search_kernel walk_kernel wide_kernel"),
     **_into(f"{_NATIVE}.generating", f"{_SEARCH}.program", "codegen dead_messages doubtful_ends"),
     **_into(f"{_NATIVE}.searching", _SEARCH, "engine=program.engine random_walks=walks.compiled"),

@@ -40,6 +40,11 @@ def compiled_entries(prepared: Prepared) -> list[Entry]:
             anew = replace(entry.options, save=None)
             again = entry_of(prepared, entry.name, entry.search, anew)
             entries.append(replace(again, only_after=Cause.OLD_FOLDER))
+        if entry.options.eager and entry.options.certify:
+            # The tables of dead messages are the most intricate reduction, so they go first.
+            fewer = replace(entry.options, keeps_dead_messages=True, save=None)
+            again = entry_of(prepared, f"{entry.name} with dead messages", entry.search, fewer)
+            entries.append(replace(again, only_after=Cause.REJECTED))
     return entries
 
 

@@ -135,6 +135,10 @@ class Options:
     as_written: bool = False
     """For a search that version 0.3 has saved: no respelling, and no property watches messages."""
     diagrams: bool | None = False
+    certify: bool = False
+    """Whether a search that drops messages must produce a certificate (`explore/certify`)."""
+    keeps_dead_messages: bool = False
+    """For the search that follows a rejected certificate."""
 
 
 def unreduced(options: Options) -> Options:
@@ -232,6 +236,11 @@ class Outcome(Figures):
     """Why the search had no diagrams, although they were asked for or it was large."""
     depths_are_bounds: bool = field(default=False, kw_only=True)
     """Whether `depth` and the depths of witnesses are only lower bounds."""
+    certified: bool = field(default=False, kw_only=True)
+    """Whether the checker has accepted a certificate. Without `eager`, none is needed."""
+    not_certified: str = field(default="", kw_only=True)
+    """Why a finished search that drops messages has no accepted certificate."""
+    certify_seconds: float = field(default=0.0, kw_only=True)
 
     @property
     def found_nothing(self) -> bool:
@@ -318,7 +327,7 @@ def ending_in_order(found: Figures | EngineResult) -> Iterator[None]:
 
 @contextmanager
 def auditing(outcome: Outcome) -> Iterator[None]:
-    """Like `ending_in_order`, for the audit of a search that has found nothing."""
+    """Like `ending_in_order`, for the certification and the audit of a finished search."""
     with ending_in_order(outcome):
         yield
     outcome.stopped_in_audit = bool(outcome.stopped)

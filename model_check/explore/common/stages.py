@@ -7,15 +7,18 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TypeAlias
 
+from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.common.contract import AuditError, Options, Outcome
 from ionian.model_check.explore.common.time_limit import TimeLimit
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError
-from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language import IonianError, Protocol, State, ir
 
 Claims: TypeAlias = Sequence[ir.Property]
 Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
 """Names those of some properties that hold for as long as some other invariants do."""
+StepsAgree: TypeAlias = Callable[[State, set[State]], bool]
+"""Says whether compiled code finds exactly these successors of a state."""
 
 
 class Cause(StrEnum):
@@ -46,8 +49,10 @@ class ClosedSet:
     """The search claims that no step leaves the states that it kept, and none is a violation."""
 
     outcome: Outcome
-    audit: Callable[[], None]
-    """Tests the reductions on a sample. Raises AuditError if CPython disagrees."""
+    audit: Callable[[StepsAgree | None], None]
+    """Repeats a sample under CPython. Raises AuditError if that disagrees."""
+    certificate: Callable[[], Certificate]
+    """Makes an inductive invariant, once, if the search drops messages."""
 
 
 @dataclass(frozen=True)
@@ -150,6 +155,7 @@ def error_after(failures: Sequence[Failure]) -> IonianError:
     return EngineError(f"internal error: no search gives a verdict: {reason}; please report it")
 
 
-def _reductions(options: Options) -> int:
-    """Each of these includes the one before it."""
-    return options.eager + options.cover + options.boxes
+def _reductions(options: Options) -> set[str]:
+    used = {"eager": options.eager, "cover": options.cover, "boxes": options.boxes}
+    used["dead messages"] = options.eager and not options.keeps_dead_messages
+    return {name for name in used if used[name]}

@@ -57,9 +57,12 @@ class RefinementResult(Result):
             "depth",
             "seconds",
             "compile_seconds",
+            "certify_seconds",
             "objection",
             "hidden",
             "audited_states",
+            "certified",
+            "not_certified",
         )
         return self.select(
             *asked,

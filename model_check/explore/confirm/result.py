@@ -113,9 +113,16 @@ class Result(EngineResult, Outcome, Shown):
 
     def so_far(self) -> str:
         """What a search that was stopped has shown."""
+        if self.stopped_in_audit and self.certify_seconds:
+            return "the search found no violation, but its certification has not ended"
         if self.stopped_in_audit:
             return "the search found no violation, but its audit by CPython has not ended"
         return "no violation so far" if self.distinct_states else "nothing was checked yet"
+
+    @property
+    def total_seconds(self) -> float:
+        """The time for compiling, searching and certifying."""
+        return self.compile_seconds + self.seconds + self.certify_seconds
 
     @property
     def audited_states(self) -> int:
@@ -142,6 +149,7 @@ class Result(EngineResult, Outcome, Shown):
             "depth",
             "seconds",
             "compile_seconds",
+            "certify_seconds",
             "memory",
             "collision_chance",
             "scope_ends",
@@ -180,6 +188,8 @@ class Result(EngineResult, Outcome, Shown):
             "unjudged",
             "hidden",
             "audited_states",
+            "certified",
+            "not_certified",
             "untested_rules",
         )
         return self.select(
@@ -261,6 +271,8 @@ def extent(result: Result) -> Iterator[Caveat]:
         left_out.append("runs from other states")
     if bounds.actions:
         left_out.append("the other actions")
+    if result.not_certified:
+        yield Caveat("skipped", f"not certified: {result.not_certified}")
     if result.is_unaudited:
         yield UNAUDITED
     yield Caveat("skipped", NOT_COVERED, tuple(left_out), routine=True)

@@ -18,7 +18,7 @@ from ionian.model_check.explore.common.stages import (
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Fallback, Result
 from ionian.model_check.explore.confirm.violations import Confirmation, replayed
-from ionian.model_check.explore.prepare.stage import Prepared
+from ionian.model_check.explore.prepare.stage import Prepared, why_not_certified
 from ionian.model_check.shared.explaining.refusal import no_initial_state
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
@@ -89,8 +89,12 @@ def _completed(
         stopped = time_is_up(entry.options.max_time)
     if found.needs_history:
         hidden = f"{found.needs_history} fails in a run whose history needs a key beyond the scope"
+    not_certified = outcome.not_certified
+    if entry.options.eager and outcome.found_nothing:
+        not_certified = not_certified or why_not_certified(prepared.request)
     return replace(
         outcome,
+        not_certified=not_certified,
         stopped=found.stopped or stopped,
         hidden=hidden,
         warnings=[*warnings, *found.warnings],
@@ -102,7 +106,7 @@ def _completed(
 
 def _why_not(search: str, answered: Entry, failures: Sequence[Failure]) -> str:
     reasons = [failure.ending.reason for failure in failures if failure.entry.name == search]
-    return reasons[-1] if reasons and answered.name != search else ""
+    return reasons[-1] if reasons and not answered.name.startswith(search) else ""
 
 
 def _properties(request: Request, outcome: Outcome) -> tuple[str, ...]:

@@ -49,6 +49,7 @@ def prepare(request: Request) -> Prepared:
         options,
         ignored=ignored,
         start=_first_states(protocol, ignored, request.start),
+        certify=not why_not_certified(request),
         audit=is_affordable(protocol, options),
         as_written=save is not None and save.resume and is_as_written(save),
     )
@@ -56,6 +57,15 @@ def prepare(request: Request) -> Prepared:
     for warning in warnings:
         announce(warning)
     return Prepared(request, protocol, options, decided, untested, warnings)
+
+
+def why_not_certified(request: Request) -> str:
+    """The option that rules out a certificate, in words; empty if there is none."""
+    if not request.options.certify:
+        return "--no-certify skips the check of the certificate"
+    if request.options.save and request.options.save.resume:
+        return "a resumed search makes no certificate"
+    return f"a search on {request.on} makes no certificate" if request.on else ""
 
 
 def ignored_history(protocol: Protocol, options: Options) -> tuple[str, ...]:

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Cause, Ending, Search, Unsuited
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
+from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.journal import for_states
+from ionian.model_check.explore.search.boxes.sample import sample_of
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.diagrams import split
 from ionian.model_check.explore.search.diagrams.search import DiagramSearch
@@ -27,15 +31,21 @@ def breadth_first(protocol: Protocol, options: Options) -> Ending:
 
 def covering(protocol: Protocol, options: Options) -> Ending:
     """Leave out the states that only lack messages."""
-    return ending_of(protocol, options, CoveringSearch(protocol, options).run())
+    search = CoveringSearch(protocol, options)
+    outcome = search.run()
+    certificate = partial(certificate_of_covering, search)
+    return ending_of(protocol, options, outcome, search.sampled_states(), certificate)
 
 
 def boxes(protocol: Protocol, options: Options) -> Ending:
     """Keep a set of local states for each node."""
     try:
-        return ending_of(protocol, options, BoxSearch(protocol, options).run())
+        search = BoxSearch(protocol, options)
+        outcome = search.run()
     except NotLocal as reason:
         return _without_boxes(protocol, reason)
+    certificate = partial(certificate_of_boxes, search)
+    return ending_of(protocol, options, outcome, sample_of(search.sweep), certificate)
 
 
 def after_boxes(search: Search, protocol: Protocol, options: Options) -> Ending:

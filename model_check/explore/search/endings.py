@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from functools import partial
 
+from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.common.contract import BY_STUTTER, Options, Outcome
 from ionian.model_check.explore.common.stages import (
     Cause,
@@ -14,10 +16,16 @@ from ionian.model_check.explore.common.stages import (
     Violated,
 )
 from ionian.model_check.explore.search.audit.search import audit_search
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, State
 
 
-def ending_of(protocol: Protocol, options: Options, outcome: Outcome) -> Ending:
+def ending_of(
+    protocol: Protocol,
+    options: Options,
+    outcome: Outcome,
+    picks: Iterable[State] = (),
+    certificate: Callable[[], Certificate] | None = None,
+) -> Ending:
     """The ending of a search that has run until it could do no more."""
     violated = "" if outcome.violation is None else outcome.violation.property
     if violated.startswith(BY_STUTTER):
@@ -28,4 +36,11 @@ def ending_of(protocol: Protocol, options: Options, outcome: Outcome) -> Ending:
         return Violated(outcome)
     if outcome.stopped:
         return LimitReached(outcome)
-    return ClosedSet(outcome, partial(audit_search, protocol, options, outcome))
+    audit = partial(audit_search, protocol, options, outcome, picks)
+    return ClosedSet(outcome, audit, certificate or partial(_by_covering, protocol, options))
+
+
+def _by_covering(protocol: Protocol, options: Options) -> Certificate:
+    from ionian.model_check.explore.search.covering import certificate  # noqa: PLC0415  # it loads LLVM
+
+    return certificate.certificate_by_covering(protocol, options)

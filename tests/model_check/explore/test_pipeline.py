@@ -71,10 +71,10 @@ def test_a_rejected_set_leads_to_fewer_reductions_and_is_recorded(election, monk
     reject(monkeypatch, lambda entry: entry.options.eager)
     result = check(election, boxes=True)
     assert (result.verdict, result.eager, result.boxes) == ("holds", False, False)
-    assert result.warnings == ["boxes was rejected", "covering was rejected"]
+    names = ("boxes", "boxes with dead messages", "covering with dead messages")
+    assert result.warnings == [f"{name} was rejected" for name in names]
     assert result.to_json()["fallbacks"] == [
-        {"search": name, "cause": "rejected", "reason": "it is not closed"}
-        for name in ("boxes", "covering")
+        {"search": name, "cause": "rejected", "reason": "it is not closed"} for name in names
     ]
 
 

@@ -428,6 +428,16 @@ class Layout:
                 )
         return masks
 
+    def mask_of_key(self, names: AbstractSet[str], key: int) -> list[int]:
+        """For each fixed word: the bits of some maps' entries with a given first key."""
+        masks = [0] * self.fixed_words
+        for slot in (self.slots[name] for name in names):
+            each = slot.count // self.size(slot.variable.keys[0])
+            for entry in range(key * each, (key + 1) * each):
+                word, shift = self.position(slot, entry)
+                masks[word] |= (1 << slot.width) - 1 << shift
+        return masks
+
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
         # The protocol's class makes its states. Type checkers expect the abstract protocol here,

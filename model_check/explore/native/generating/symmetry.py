@@ -130,6 +130,38 @@ class Orbit:
             if slot.form == "bits" and self._moves(slot.member):
                 self._renamed_rank(slot.member, "r")
 
+    def write_renamed_row(self) -> None:
+        """Write `renamed_row`, which fills the zeros of R and returns the length of its tail.
+
+        The permutations of the sorts follow each other from `C[at]` on.
+        """
+        line, offset = self.writer.line, 0
+        self.write_permuters()
+        define(self.writer, "renamed_row(C, c, m, at, R)")
+        for i, size in enumerate(map(self.layout.size, self.sorts)):
+            line(f"p{i} = part_of(C, at + {offset}, {size})")
+            offset += size
+        for slot in self.slots:
+            self._image_of(slot)
+        line("tail, th = 0, np.uint64(0)")
+        for slot in self.layout.tagged:
+            with self.values.over(members_of(slot)):
+                word = self.values.tagged(slot, self.permuted(slot.member, self.values.names["x"]))
+                line(f"tail, th = tail_insert(R, {self.layout.fixed_words}, tail, {word}, th)")
+        line("return tail")
+
+    def write_key_of(self, slots: list[Slot]) -> None:
+        """Write `key_of`: a hash of some variables without names, the elements' order, its ties."""
+        line, size = self.writer.line, self.signatures.size
+        self.signatures.write("sign_core", slots)
+        define(self.writer, "key_of(C, c, m)")
+        line(f"G = np.empty({size}, np.uint64)")
+        line("key = sign_core(C, c, m, G)")
+        with self.writer.block(f"for e in range({size}):"):
+            line("key += stir(G[e])")
+        line("order, ties = sorted_by(G)")
+        line("return mix(key), order, ties")
+
     def _moves(self, type_: Type) -> bool:
         return any(s in self.sorts for s in sorts_of(type_))
 

@@ -56,13 +56,17 @@ class MessageReduction:
         self.protocol = protocol
         self._numbers: dict[tuple[int, object], int] = {}
         self.sent = message_sets(protocol, options)
-        self.receipts = (cached_receipts if options.cover else receipts)(protocol, self.sent)
+        tables = cached_receipts if options.cover else receipts
+        self.receipts = {} if options.keeps_dead_messages else tables(protocol, self.sent)
         claims = evaluated(protocol.ir, options) if self.sent else ()
         self.watchers = tuple(claim for claim in claims if ir.reads(claim.body) & self.sent)
         """The invariants and witnesses that read messages."""
         watched = self.sent & ir.reads(*self.watchers)
         from_start = options.start is None and _begin_empty(protocol.ir, watched)
-        asked = Watching(watched, self.watchers, from_start)
+        # A certificate shows a property state by state, so it cannot argue that an earlier send
+        # would have violated it. The tables of a saved search must suit its uncertified resumption.
+        may_use_the_past = not options.certify or options.save is not None
+        asked = Watching(watched, self.watchers, from_start and may_use_the_past)
         self.receipts = {
             name: (*group, *watches(protocol, asked, name)) if name in watched else group
             for name, group in self.receipts.items()

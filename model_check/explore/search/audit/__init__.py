@@ -7,11 +7,9 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 - `reference.py`: what CPython says about a state: its steps and its properties.
 - `compiled.py`: compares that with what the machine code of the search says
   (`native/searching/probe.py`).
-- `covering.py`: checks the covers that a search with covering names (`native/covering/probe.py`).
-  The search over boxes uses it too (`native/boxes/probe.py`).
-- `search.py`: runs the next two parts after a search of any engine.
-- `reductions.py`: tests what symmetry and `--eager` assume.
-- `walks.py`: the same comparison for the steps of random walks.
+- `search.py`: what follows a search of any engine. A certified verdict trusts the generated code of
+  the checker, so the audit compares that code with CPython.
+- `reductions.py`: without a certificate, tests what symmetry and `--eager` assume.
 
 After a disagreement, the verdict is never green. A short search by the interpreter, without
 reductions, looks for a violation to show. If it finds none, the result is an internal error.

@@ -14,7 +14,8 @@ changes at most one node, and needs at most one message. The messages are those 
 (`../../reduction/covering.py`): a state with more of them can do all that a state with fewer can,
 and violates as much. A property that reads messages gets all those of the box.
 
-**Why HOLDS is true.** Call a state *held* if a state of an expanded box covers a renaming of it,
+**Why no state is lost.** A certified verdict does not rest on this argument.
+Call a state *held* if a state of an expanded box covers a renaming of it,
 directly or through a chain of covers. A cover takes each step of the covered state, or the step
 has no effect, and it still covers afterwards.
 
@@ -53,7 +54,7 @@ search all give the same figures and the same counterexample.
 - `sweep.py`: the rounds of tasks.
 - `crew.py`, `worker.py`, `journal.py`: deal tasks, do them, and save their results.
 - `scout.py`, `runs.py`: find an exact box with a flag, and a run to it.
-- `probe.py`: the audit.
+- `certificate.py`, `sample.py`: what the checker and the audit get from a finished search.
 - `store.py`, `kernel/`: a worker's memory, and the compiled loops.
 - `program.py`, `fates.py`: write the program of the spec.
 """

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.common.contract import Stopped, WorkerLost
 from ionian.model_check.explore.search.boxes.journal import Journal
-from ionian.model_check.explore.search.boxes.kernel.records import MOST_DIALECTS
+from ionian.model_check.explore.search.boxes.kernel.records import MOST_DIALECTS, Long
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import (
     SLICE_SECONDS,
@@ -58,6 +58,8 @@ class Crew:
         self.start_seconds = 0.0
         self.first_rows = self._own.with_room(self._own.first_rows)
         self._note(self._own.page(), [])
+        self.messages = set(self._own.heap.items(Long.MESSAGES))
+        """The words of all messages that the workers have met."""
 
     @property
     def own(self) -> BoxWorker:
@@ -83,6 +85,7 @@ class Crew:
         with closing(self._reports(deque(left))) as reports:
             for member, report in reports:
                 self._note(report.page, report.done)
+                self.messages.update(report.messages)
                 member.boxes, member.memory = report.boxes, report.memory
                 for done in report.done:
                     member.tasks.popleft()

@@ -6,7 +6,6 @@ import itertools
 from contextlib import ExitStack
 
 from ionian.model_check.explore.native.compiling.kernel import NOTES
-from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import BEFORE, define
 from ionian.model_check.explore.native.generating.emitter import Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
@@ -15,32 +14,31 @@ from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.prepare.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
 from ionian.model_check.explore.prepare.reduction.locality import Locality, Term
 from ionian.model_check.explore.prepare.reduction.watching import NODE, Watch
-from ionian.model_check.explore.search.program.dead_messages import Receipts, _Gone, answer_code
+from ionian.model_check.explore.search.program.dead_messages import (
+    Receipts,
+    _Gone,
+    answer_code,
+    word_of,
+)
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, RecordType
 
 _MOST_KINDS = 62
 
 
-def word_of(layout: Layout, variable: str, code: int) -> int:
-    """The word of a message (`kernel/values.py`)."""
-    slot = layout.slots[variable]
-    if slot.form == "tail":
-        return slot.tag << TAG_SHIFT | code
-    rank = layout.rank(slot.member, code)
-    word, bit = (
-        layout.position(slot, rank) if slot.form == "bits" else (slot.word, slot.shift + rank)
-    )
-    return ~(word << 6 | bit)
+def answer_words(layout: Layout, receipt: Receipt) -> list[int]:
+    """The words of the answers for which dead messages may wait."""
+    return [
+        word_of(layout, name, answer_code(layout, layout.slots[name].member, fields))
+        for name, fields in receipt.answers
+    ]
 
 
 def fate_tables(layout: Layout, receipts: Receipts) -> list[int]:
     """For each receipt: the words of its answers, then its table."""
     found: list[int] = []
     for receipt in itertools.chain(*receipts.values()):
-        for name, fields in receipt.answers:
-            code = answer_code(layout, layout.slots[name].member, fields)
-            found.append(word_of(layout, name, code))
+        found += answer_words(layout, receipt)
         found += receipt.table
     return found
 

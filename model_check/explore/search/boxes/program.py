@@ -14,7 +14,6 @@ from ionian.model_check.explore.native.generating.actions import (
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.properties import call_of
 from ionian.model_check.explore.native.generating.ranges import check_ranges
-from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
 from ionian.model_check.explore.prepare.reduction.locality import Owned, Reach, Term
 from ionian.model_check.explore.search.boxes.fates import fate_tables, write_fates, write_kinds
@@ -135,20 +134,9 @@ class BoxProgram(Program):
         self.writer.line("return flags")
 
     def _write_renaming(self, sorts: list[SortType]) -> None:
-        """Write `renamed`. An order has the nodes' new names, then those of each symmetric sort."""
-        writer, layout, orbit = self.writer, self.layout, Orbit(self.writer, sorts)
-        orbit.write_permuters()
-        define(writer, "renamed(C, c, m, order, R)")
-        at = self.nodes
-        for i, size in enumerate(map(layout.size, sorts)):
-            writer.line(f"p{i} = part_of(C, order + {at}, {size})")
-            at += size
-        for slot in orbit.slots:
-            orbit._image_of(slot)
-        for slot in layout.tagged:
-            with orbit.values.over(members_of(slot)):
-                image = orbit.permuted(slot.member, orbit.values.names["x"])
-                writer.line(f"R[{layout.fixed_words}] = {orbit.values.tagged(slot, image)}")
+        """An order has the nodes' new names, then those of each symmetric sort."""
+        layout = self.layout
+        Orbit(self.writer, sorts).write_renamed_row()
         self.sorts = sorts
         self.orders: list[tuple[tuple[int, ...], ...]] = []
         for parts in itertools.product(

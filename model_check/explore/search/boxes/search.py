@@ -16,7 +16,6 @@ from ionian.model_check.explore.common.contract import (
     Outcome,
     Progress,
     Violation,
-    auditing,
     end_after,
     ending_in_order,
 )
@@ -32,7 +31,6 @@ from ionian.model_check.explore.search.boxes.pilot import (
     looseness_of,
     pilot_of,
 )
-from ionian.model_check.explore.search.boxes.probe import BoxProbe
 from ionian.model_check.explore.search.boxes.runs import Unfolding
 from ionian.model_check.explore.search.boxes.scout import Scout, Visit
 from ionian.model_check.explore.search.boxes.store import BoxEngine
@@ -75,13 +73,7 @@ class BoxSearch:
             if self.journal:
                 with ending_in_order(out):
                     self.journal.seal(out.depth, out.seconds)
-        if self.options.audit and out.found_nothing:
-            with auditing(out):
-                self.crew.own.with_room(self._audit)
         return out
-
-    def _audit(self) -> None:
-        self.outcome.sample = BoxProbe(self.sweep).run()
 
     def _decide(self, loose: Sequence[str]) -> None:
         program, exact = self.engine.program, self.exact

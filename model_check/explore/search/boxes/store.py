@@ -12,6 +12,7 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native.compiling.compiler import address_of, compiled
+from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.kernel import commands
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
@@ -30,7 +31,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
 from ionian.model_check.explore.search.breadth_first.late import digest
 from ionian.model_check.explore.search.program.engine import Engine
-from ionian.model_check.explore.search.storing.pages import reserved
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
@@ -89,14 +89,7 @@ class BoxEngine(Engine):
 
     def mask_of_node(self, node: int) -> list[int]:
         """The bits of a node's local state."""
-        found = [0] * self.layout.fixed_words
-        for name in self.program.locality.local:
-            slot = self.layout.slots[name]
-            each = slot.count // self.program.nodes
-            for entry in range(node * each, (node + 1) * each):
-                word, shift = self.layout.position(slot, entry)
-                found[word] |= ((1 << slot.width) - 1) << shift
-        return found
+        return self.layout.mask_of_key(self.program.locality.local, node)
 
 
 class Heap:

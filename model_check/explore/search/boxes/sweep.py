@@ -37,6 +37,8 @@ class Sweep:
         self.crew, self.looseness = crew, looseness
         self.kept: list[Rows] = []
         """The new boxes of each task."""
+        self.links: dict[int, Rows] = {}
+        """The links of each task that has recorded them."""
         self.tasks_of = defaultdict[bytes, list[int]](list)
         self.sightings = defaultdict[int, list[Sighting]](list)
         """For each flag: some boxes of the first rounds that have it."""
@@ -75,6 +77,8 @@ class Sweep:
         for shared, done in zip(values, results, strict=True):
             self.tasks_of[shared].append(done.number)
             self.kept.append(done.kept)
+            if done.links is not None:
+                self.links[done.number] = done.links
             self.boxes += len(done.kept)
             self.offers += done.offers
             self.states += done.states

@@ -13,7 +13,14 @@ import numpy as np
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.heap import MOST_HEAP
-from ionian.model_check.explore.search.boxes.kernel.records import At, Box, Long, Short, Vector
+from ionian.model_check.explore.search.boxes.kernel.records import (
+    At,
+    Box,
+    Link,
+    Long,
+    Short,
+    Vector,
+)
 from ionian.model_check.explore.search.boxes.store import (
     FIRST_CAPACITY,
     BoxEngine,
@@ -73,6 +80,8 @@ class Done:
     first_box: Words
     kept: Rows
     sent: Rows
+    links: Rows | None = None
+    """For a certificate. A saved search does not store them."""
 
 
 @dataclass(frozen=True)
@@ -91,6 +100,8 @@ class Report:
     done: list[Done]
     boxes: int
     memory: int
+    messages: Sequence[int] = ()
+    """The words of all messages that the worker knows."""
 
 
 class BoxWorker:
@@ -100,6 +111,7 @@ class BoxWorker:
         self.engine, self.dialect = engine, dialect
         self.heap = Heap(engine, dialect, FIRST_CAPACITY)
         self.waiting = deque[Task]()
+        self._messages = set[int]()
         self._looseness, self._has_begun = EXACT, False
         self._dialects, self._published = {dialect}, 0
 
@@ -115,7 +127,8 @@ class BoxWorker:
             if time.perf_counter() > end:
                 break
         boxes = self.heap[Vector.BOXES + Vector.COUNT] - self.heap[At.EARLIER]
-        return Report(self.page(), done, max(0, boxes) * self._has_begun, memory.held())
+        boxes = max(0, boxes) * self._has_begun
+        return Report(self.page(), done, boxes, memory.held(), [*self._messages_so_far()])
 
     def first_rows(self) -> Rows:
         """A row for each first state. Its parent is the number of that state."""
@@ -145,6 +158,7 @@ class BoxWorker:
 
     def renew(self, capacity: int) -> None:
         """Go on with an empty heap that has the same catalogs."""
+        self._messages_so_far()
         pages = [Page(d, self.catalog(d)) for d in self._dialects]
         self.heap = Heap(self.engine, self.dialect, capacity)
         self._looseness, self._has_begun = EXACT, False
@@ -168,6 +182,10 @@ class BoxWorker:
         self._published += len(words)
         return Page(self.dialect, words)
 
+    def _messages_so_far(self) -> set[int]:
+        self._messages.update(self.heap.items(Long.MESSAGES))
+        return self._messages
+
     def _advance(self) -> int:
         task = self.waiting[0]
         if not self._has_begun:
@@ -177,7 +195,7 @@ class BoxWorker:
 
     def _result(self, task: Task) -> Done:
         heap, self._has_begun = self.heap, False
-        sent = heap.rows(Vector.SENT)
+        sent, links = heap.rows(Vector.SENT), heap.vector(Vector.LINKS).reshape(-1, Link.SIZE)
         return Done(
             task.number,
             task.looseness,
@@ -187,4 +205,5 @@ class BoxWorker:
             heap.words[Short.FIRST_BOX :][:64].copy(),
             heap.rows(Vector.KEPT),
             sent[np.argsort(sent[:, Box.SHARED], kind="stable")],
+            links.astype(np.int32) if self.engine.options.certify else None,
         )

@@ -14,7 +14,7 @@ round with the first violation.
 
 - `search.py`: the rounds, limits and figures.
 - `waiting.py`: the order of the states.
-- `probe.py`: asks the finished search for the audit.
+- `certificate.py`, `export.py`: turn the finished search into a certificate.
 - `store.py`: the memory of rows, successors and workers.
 - `loops.py`: the two phases, which the program compiles.
 - `program.py`, `steps.py`, `comparison.py`: write the program, its actions, and the test "covers".

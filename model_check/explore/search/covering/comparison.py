@@ -27,24 +27,12 @@ class Comparison(Orbit):
     def write_all(self) -> None:
         """Write all functions, also `print_of`."""
         self.write_prints(wide=False)
-        self._key_of()
+        self.write_key_of(self.core)
         self._equalities()
         self._within()
         if self.sorts:
             self._within_renamed()
         self._covered()
-
-    def _key_of(self) -> None:
-        """Write `key_of`: a hash of the core without names, the elements' order, and its ties."""
-        line, size = self.writer.line, self.signatures.size
-        self.signatures.write("sign_core", self.core)
-        define(self.writer, "key_of(C, c, m)")
-        line(f"G = np.empty({size}, np.uint64)")
-        line("key = sign_core(C, c, m, G)")
-        with self.writer.block(f"for e in range({size}):"):
-            line("key += stir(G[e])")
-        line("order, ties = sorted_by(G)")
-        line("return mix(key), order, ties")
 
     def _difference(self, slots: list[Slot], row: str = "C[c + {}]") -> str:
         """Source of a word that is 0 if two rows agree in the fixed words of some variables."""

@@ -45,7 +45,6 @@ from ionian.model_check.explore.native.compiling.kernel import (
 from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     count_bits,
-    fingerprint,
     home,
     prefetch,
     tail_hash_of,
@@ -59,8 +58,8 @@ HALF = 0xFFFFFFFF
 # the steps that send are wanted.
 IDLE, SENDING = EDGES, ACCEPTED
 # Positions in a worker's `cursor`: its block of `kept`, its spare block, the places taken in its
-# table, whether the audit asks, and how many successors it owns and has decided on.
-END, LIMIT, SPARE, TAKEN, PROBING, OWNED, DECIDED = range(7)
+# table, and how many successors it owns and has decided on.
+END, LIMIT, SPARE, TAKEN, OWNED, DECIDED = range(6)
 BLOCK = 1 << 19
 GROWTH = 4096
 """The most words that saturation adds to a row. Further messages are sent by ordinary steps."""
@@ -296,27 +295,18 @@ def find_cover(
     ties: Word,
     kept: Array[Word],
     table: Array[Hash],
-    cursor: Array[Word],
     notes: Array[Word],
 ) -> Word:
-    """The offset of a kept state that covers a row; 0 if there is none.
-
-    The audit gets the one with the greatest hash: the first one depends on the number of workers.
-    """
+    """The offset of a kept state that covers a row; 0 if there is none."""
     spot, order = home(mark, table.size), Word(mark & HALF)
-    best, greatest = 0, Hash(0)
     while table[spot] != 0:
         at = offset_for(table[spot], mark)
         if at != 0:
             shape = kept[at - 1]
             if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
-                if cursor[PROBING] == 0:
-                    return at
-                hashed = fingerprint(kept, at, FIXED_WORDS + (shape >> 33), 0)
-                if hashed > greatest:
-                    best, greatest = at, hashed
+                return at
         spot = (spot + 1) & (table.size - 1)
-    return best
+    return 0
 
 
 def shaded(kept: Array[Word], at: Word) -> Word:
@@ -395,12 +385,10 @@ def keep_row(
 ) -> Word:
     """Enter a saturated row into the table. Returns its fate, as `admit` has it."""
     kept[at - 1] = tail << 33 | Word(mark & HALF)
-    retired, left = 0, CROWD
-    if cursor[PROBING] == 0:
-        retired, left = retire(at, tail, mark, ties, kept, table, notes)
+    retired, left = retire(at, tail, mark, ties, kept, table, notes)
     if retired == 0 and left >= CROWD:
         mark = crowded_mark(kept, at, tail, mark)
-        known = find_cover(kept, at, tail, mark, ties, kept, table, cursor, notes)
+        known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
         if known != 0:
             return -known
     cursor[TAKEN] += occupy(table, mark >> 32 << 32 | Hash(at))
@@ -479,7 +467,7 @@ def admit(
         k = own[i]
         start, ties = cand_at[k], meta[k] >> 8 & 255
         tail = cand_at[k + 1] - start - FIXED_WORDS
-        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, cursor, notes)
+        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
         if fates[i] != 0:
             continue
         cursor[DECIDED] = i

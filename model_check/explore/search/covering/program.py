@@ -5,8 +5,9 @@ from __future__ import annotations
 from functools import partial
 
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.native.generating.actions import write_actions
-from ionian.model_check.explore.search.covering import loops
+from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.search.covering import export, loops
 from ionian.model_check.explore.search.covering.comparison import Comparison
 from ionian.model_check.explore.search.covering.shadows import Shadows
 from ionian.model_check.explore.search.covering.steps import CoveringAction, write_saturation
@@ -17,17 +18,21 @@ from ionian.model_check.explore.search.program.dead_messages import (
     write_forgetting,
 )
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.spec.language import ir
 
 
 class CoveringProgram(Program):
     """A program with the loops of `loops.py`, and the functions that these call."""
 
-    loops = (loops,)
+    loops = (loops, export)
+    sent_table = 0
+    """Where the notes have the table of `export.py`; 0 if no certificate is wanted."""
 
     @property
     def fates(self) -> list[int]:
         """The tables of dead messages that are looked up one by one, then the masks."""
-        return [*tables(self.layout, self._one_by_one), *self.shadows.table]
+        sent = [0] * (export.SENT_SLOTS + 1) if self.sent_table else []
+        return [*tables(self.layout, self._one_by_one), *self.shadows.table, *sent]
 
     @property
     def _one_by_one(self) -> Receipts:
@@ -45,3 +50,21 @@ class CoveringProgram(Program):
         self.shadows.write(kernel.NOTES + len(self.fates))
         Comparison(self.writer, symmetry, self.shadows).write_all()
         write_saturation(self.writer, self.reduction.sent)
+        if self.options.certify:
+            self._write_export()
+
+    def _write_export(self) -> None:
+        writer, layout, sent = self.writer, self.layout, self.reduction.sent
+        define(writer, "is_sent_or_dead(number, x, S, o, n, notes)")
+        for number, name in enumerate(sorted(sent), 1):
+            with writer.block(f"if number == {number}:"):
+                members = ir.Read(type=layout.slots[name].variable.type, variable=name)
+                writer.when(Translator(writer, BEFORE).contains(members, "x"), "return True")
+                if name in self.reduction.receipts:
+                    writer.line(f"return gone_{name}(x, S, o, n, notes)")
+        writer.line("return False")
+        self.sent_table = kernel.NOTES + len(self.fates)
+        tags = sum(1 << slot.tag for slot in layout.tagged if slot.variable.name in sent)
+        writer.lines += [f"SENT = {self.sent_table}", f"MESSAGE_TAGS = {tags}"]
+        masks = layout.cover(sent)
+        writer.table("CORE_MASK", [~masks.get(word, 0) for word in range(layout.fixed_words)])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import numpy as np
@@ -15,7 +15,6 @@ from ionian.model_check.explore.common.contract import (
     Outcome,
     Progress,
     Violation,
-    auditing,
     end_after,
     ending_in_order,
 )
@@ -24,7 +23,6 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.prepare.reduction.covering import Link, replay
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.covering import loops
-from ionian.model_check.explore.search.covering.probe import CoveringProbe
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
 from ionian.model_check.explore.search.covering.waiting import Waiting
@@ -45,6 +43,7 @@ class CoveringSearch(Engine):
     """One search."""
 
     program_class = CoveringProgram
+    program: CoveringProgram
 
     def __init__(self, protocol: Protocol, options: Options) -> None:
         began = time.perf_counter()
@@ -82,14 +81,11 @@ class CoveringSearch(Engine):
             with ending_in_order(out):
                 self._rounds()
             self._report()
-            if self.options.audit and out.found_nothing:
-                with auditing(out):
-                    self.audit()
         return out
 
-    def audit(self) -> None:
-        """Let CPython check a sample. Raises AuditError if it disagrees."""
-        self.outcome.sample = CoveringProbe(self).run()
+    def sampled_states(self) -> Iterator[State]:
+        """Kept states of all depths, for the audit."""
+        return (self.state_of(self.kept.row(at)) for at in self.sample)
 
     def _rounds(self) -> None:
         self.offer(self.first)

@@ -6,6 +6,7 @@ step uses the same copy of the state. A message that the shadow has is not sent 
 
 from __future__ import annotations
 
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import (
     NEXT,
     SLACK,
@@ -49,11 +50,17 @@ class CoveringAction(ActionTranslator):
 
     def _Insert(self, s: ir.Insert | ir.Remove) -> None:
         slot = self.layout.slots[s.variable]
-        if s.variable not in self.shadows.reduction.sent or slot.form == "tail":
+        if s.variable not in self.shadows.reduction.sent:
             super()._Insert(s)
             return
-        rank = self.writer.local(self.rank(slot.member, self._named(s.element)))
+        message = self._named(s.element)
+        number = sorted(self.shadows.reduction.sent).index(s.variable) + 1
+        self.writer.when("SENT", f"note_sent(notes, {number << TAG_SHIFT} | {message})")
         self._copy()
+        if slot.form == "tail":
+            self._change(slot, self.tagged(slot, message), adds=True)
+            return
+        rank = self.writer.local(self.rank(slot.member, message))
         with self.writer.block(f"if {self.shadows.test(slot, rank)} == 0:"):
             word, bit = f"{slot.word} + {rank} // {WORD_BITS}", f"{rank} % {WORD_BITS}"
             self.writer.line(f"C[c + {word}] |= 1 << ({slot.shift} + {bit})")

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
+from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.search.diagrams.kernel import commands
 from ionian.model_check.explore.search.diagrams.kernel.records import (
     ADDRESS_BITS,
@@ -34,7 +35,6 @@ from ionian.model_check.explore.search.diagrams.program import (
 )
 from ionian.model_check.explore.search.diagrams.split import Unsuited
 from ionian.model_check.explore.search.program.engine import generating
-from ionian.model_check.explore.search.storing.pages import reserved
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.spec.language import Protocol
 

@@ -10,8 +10,10 @@ from functools import partial
 from typing import Any
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.common.contract import Options, Outcome, auditing
+from ionian.model_check.explore.search.audit.search import audit_sample
 from ionian.model_check.explore.search.boxes.crew import Work
+from ionian.model_check.explore.search.boxes.sample import sample_of
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import BoxWorker, Page, Report, Task
@@ -63,4 +65,9 @@ def explore_boxes(
             fleet.call(["begin"], [given] * fleet.size, search.PATIENCE)
             return [partial(fleet.call_one, i, "work", search.PATIENCE) for i in range(fleet.size)]
 
-        return BoxSearch(protocol, options, hire).run()
+        finished = BoxSearch(protocol, options, hire)
+        outcome = finished.run()
+    if options.audit and outcome.found_nothing:
+        with auditing(outcome):
+            audit_sample(protocol, options, outcome, sample_of(finished.sweep))
+    return outcome

@@ -40,6 +40,18 @@ def tables(layout: Layout, receipts: Receipts) -> list[int]:
     return found
 
 
+def word_of(layout: Layout, variable: str, code: int) -> int:
+    """The word of a message in a row's tail, or the complement of the number of its bit."""
+    slot = layout.slots[variable]
+    if slot.form == "tail":
+        return slot.tag << TAG_SHIFT | code
+    rank = layout.rank(slot.member, code)
+    word, bit = (
+        layout.position(slot, rank) if slot.form == "bits" else (slot.word, slot.shift + rank)
+    )
+    return ~(word << 6 | bit)
+
+
 def answer_code(layout: Layout, type_: Type, value: Any) -> int:
     """The code of a message that is given by its fields' values.
 

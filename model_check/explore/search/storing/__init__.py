@@ -2,6 +2,5 @@
 
 - `table.py`, `visited.py`: the fingerprints of visited states.
 - `chunks.py`: the rows of a level, and the links between states.
-- `pages.py`: the memory of the heaps for boxes and diagrams.
 - `saved.py`, `upgrade.py`: the folder of a saved search, and folders of earlier formats.
 """

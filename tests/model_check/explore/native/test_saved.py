@@ -215,6 +215,8 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "save",
         "unfair",
         "audit",
+        "certify",
+        "keeps_dead_messages",
         "cover",
         "diagrams",
     }

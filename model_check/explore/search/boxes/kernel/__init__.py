@@ -21,6 +21,7 @@ Each module uses only those before it:
 - `cover.py`: finds a kept box that covers another one.
 - `catalog.py`: writes boxes so that other heaps can read them.
 - `task.py`: searches the boxes of one shared value.
+- `export.py`: writes boxes for a certificate.
 - `commands.py`: the one function that Python calls.
 
 `answers.py` is the other side of the questions. It becomes a part of each spec's program.

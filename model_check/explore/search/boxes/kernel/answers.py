@@ -54,7 +54,7 @@ test_flags: Callable[
 ] = generated
 fate_of: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], Word] = generated
 kind_of: Callable[[Array[Word], Word, Word, Array[Word]], Word] = generated
-renamed: Callable[[Array[Word], Word, Word, Word, Array[Word]], None] = generated
+renamed_row: Callable[[Array[Word], Word, Word, Word, Array[Word]], Word] = generated
 FIXED_WORDS = FIRST_ACTION = 0
 
 
@@ -64,8 +64,8 @@ def answer(H: Array[Word], question: Word, first: Word, second: Word, third: Wor
     if question == Question.RENAME:
         for j in range(FIXED_WORDS):
             H[Short.RENAMED + j] = 0
-        renamed(H, first, second, H[H[At.ORDERS] + third], part_of(H, Short.RENAMED, MOST_WORDS))
-        return 0
+        permutations = H[H[At.ORDERS] + third] + H[At.NODES]
+        return renamed_row(H, first, second, permutations, part_of(H, Short.RENAMED, MOST_WORDS))
     if question == Question.KIND:
         return kind_of(H, first, second, notes)
     if question == Question.FATE:

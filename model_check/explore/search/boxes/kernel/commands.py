@@ -6,7 +6,7 @@ from ionian.model_check.explore.native.compiling.runtime import copy_words
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.search.boxes.kernel.catalog import add_pages, catalog_of, read_row
 from ionian.model_check.explore.search.boxes.kernel.closure import advance, saturate
-from ionian.model_check.explore.search.boxes.kernel.cover import has_messages, rename_box
+from ionian.model_check.explore.search.boxes.kernel.export import export_rows
 from ionian.model_check.explore.search.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -30,11 +30,9 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
     first_message,
     kept_label,
     list_words,
-    local_image,
     local_of,
     message_images,
     message_of,
-    node_of,
     note_if_loose,
     orders_of,
     set_of,
@@ -47,7 +45,7 @@ class Command:
     """What `run` does. Each is named after the function that it calls."""
 
     BEGIN, WORK, LOOSEN, GROW_CATALOG, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(8)
-    BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, FIND_HOLDER, RENAME_LABEL = range(8, 14)
+    BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, RENAME_LABEL, MESSAGE_OF, EXPORT = range(8, 15)
 
 
 def run(
@@ -80,10 +78,12 @@ def run(
     elif command == Command.STEPS_OF:
         turn_to(H, third)
         return steps_of(H, first, second, Short.RECEIVED)
-    elif command == Command.FIND_HOLDER:
-        return find_holder(H, rows, first)
     elif command == Command.RENAME_LABEL:
         return rename_label(H, first, second)
+    elif command == Command.MESSAGE_OF:
+        return message_of(H, first)
+    elif command == Command.EXPORT:
+        export_rows(H, rows, first)
     return 0
 
 
@@ -131,33 +131,3 @@ def rename_label(H: Array[Word], label: Word, order: Word) -> Word:
     for i in range(label + 1, end_of(H, label)):
         push(H, Long.LABEL, H[message_images(H, order) + H[i]])
     return kept_label(H)
-
-
-def find_holder(H: Array[Word], rows: Array[Int32], single: Word) -> Word:
-    """For the audit: make `Short.OFFER` a box among some rows that covers a box of one state.
-
-    Returns the order that renames the state, or -1. The index has no part in this.
-    """
-    orders = orders_of(H, H[single + Box.SHARED])
-    for number in range(rows.size // (Box.SETS + H[At.NODES])):
-        read_row(H, rows, number)
-        for i in range(orders, end_of(H, orders)):
-            if holds_state(H, single, H[i]):
-                return H[i]
-    return -1
-
-
-def holds_state(H: Array[Word], single: Word, order: Word) -> bool:
-    """Whether a state of `Short.OFFER` covers a renamed state."""
-    for node in range(H[At.NODES]):
-        local = local_image(H, H[H[single + Box.SETS + node]], order)
-        members = H[Short.OFFER + Box.SETS + node_of(H, local)]
-        at = members
-        while at < end_of(H, members) and H[at] != local:
-            at += 1
-        if at == end_of(H, members):
-            return False
-    rename_box(H, single, order)
-    copy_words(H, Short.TURNED + Box.MESSAGES, H, Short.OFFER + Box.MESSAGES, H[At.CAPACITY])
-    H[Short.TURNED + Box.KNOWN] = 0
-    return has_messages(H, Short.TURNED, single + Box.MESSAGES, order)

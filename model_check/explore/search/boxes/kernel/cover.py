@@ -166,6 +166,7 @@ def any_covers(
         number = block << 6 | lowest_bit(boxes)
         boxes &= boxes - 1
         if number >= first and box_covers(H, box_at(H, number), box, order):
+            H[At.COVER], H[At.COVER_ORDER] = number, order
             return True
     return False
 

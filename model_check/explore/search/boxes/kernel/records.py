@@ -49,6 +49,8 @@ class At:
     TROUBLE, STAMP, TURN, SHARED, OPEN, DIALECT, QUESTIONS = range(23, 30)
     # The present task.
     TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND, MOST_BOXES = range(30, 37)
+    # The number of the box that has covered another one last, and the order that renamed the other.
+    COVER, COVER_ORDER = range(37, 39)
 
 
 class Arena:
@@ -62,7 +64,7 @@ class Vector:
     """An array that grows, and then moves. The second line has the vectors of a task."""
 
     START, COUNT, ROOM, SIZE = range(4)
-    BOXES, BLOCKS, SHELVES, KEPT, SENT = range(72, 92, 4)
+    BOXES, BLOCKS, SHELVES, KEPT, LINKS, SENT = range(72, 96, 4)
 
 
 class Table:
@@ -197,3 +199,15 @@ class Box:
     COMPARED, KNOWN = DIALECT, MAIL
     CLOSURES = SETS + MOST_NODES
     MESSAGES = CLOSURES + MOST_NODES
+
+
+class Link:
+    """For a certificate: where an exit of box PARENT of task SOURCE has ended.
+
+    Renamed by ORDER and then by COVER_ORDER, it is covered by box COVER of the present task.
+    Two values of ORDER are special. RETIRED: the parent itself is covered in this way.
+    REPEATED: box COVER has sent an equal row to another task.
+    """
+
+    SOURCE, PARENT, ORDER, COVER, COVER_ORDER, SIZE = range(6)
+    RETIRED, REPEATED = -1, -2

@@ -16,7 +16,14 @@ from ionian.model_check.explore.search.boxes.kernel.cover import (
     keep,
     rename_box,
 )
-from ionian.model_check.explore.search.boxes.kernel.heap import add_bit, clear, end_of, memo, push
+from ionian.model_check.explore.search.boxes.kernel.heap import (
+    add_bit,
+    clear,
+    end_of,
+    extend,
+    memo,
+    push,
+)
 from ionian.model_check.explore.search.boxes.kernel.joint import list_joint_steps
 from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
@@ -28,6 +35,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Box,
     Closure,
     Item,
+    Link,
     Long,
     Shared,
     Short,
@@ -94,7 +102,10 @@ def offer(H: Array[Word]) -> None:
         return
     H[At.OFFERS] += 1
     shade(H, Short.OFFER)
-    if is_covered(H, Short.OFFER, 0):
+    H[At.COVER], H[At.COVER_ORDER] = H[Vector.BOXES + Vector.COUNT], 0  # if it is kept
+    is_known = is_covered(H, Short.OFFER, 0)
+    link(H, H[Short.OFFER + Box.SOURCE], H[Short.OFFER + Box.PARENT], H[Short.OFFER + Box.ORDER])
+    if is_known:
         return
     saturate(H, Short.OFFER)
     if H[At.TROUBLE]:
@@ -104,6 +115,13 @@ def offer(H: Array[Word]) -> None:
     for node in range(H[At.NODES]):
         states = min(_MOST_COUNTED, states * H[H[box + Box.SETS + node] + Item.COUNT])
     H[At.STATES] += states
+
+
+def link(H: Array[Word], source: Word, parent: Word, order: Word) -> None:
+    """Record a `Link` to `At.COVER`."""
+    at = extend(H, Arena.PASSING, Vector.LINKS, Link.SIZE)
+    H[at + Link.SOURCE], H[at + Link.PARENT], H[at + Link.ORDER] = source, parent, order
+    H[at + Link.COVER], H[at + Link.COVER_ORDER] = H[At.COVER], H[At.COVER_ORDER]
 
 
 def note(H: Array[Word], number: Word, flags: Word) -> None:
@@ -121,7 +139,10 @@ def note(H: Array[Word], number: Word, flags: Word) -> None:
 def expand(H: Array[Word], number: Word, outwards: Word) -> None:
     """Follow those exits of a new box that change the shared value, or those that keep it."""
     box = box_at(H, H[At.EARLIER] + number)
-    if H[box + Box.IS_COVERED] or is_covered(H, box, H[box + Box.COMPARED]):
+    if H[box + Box.IS_COVERED]:
+        return
+    if is_covered(H, box, H[box + Box.COMPARED]):
+        link(H, H[At.TASK], number, Link.RETIRED)
         H[box + Box.IS_COVERED] = True
         return
     H[box + Box.COMPARED] = H[Vector.BOXES + Vector.COUNT]
@@ -177,8 +198,11 @@ def send(H: Array[Word], box: Word) -> None:
     H[Short.KEY], H[Short.KEY + 1] = shared, mail_of(H, box + Box.MESSAGES)
     copy_words(H, Short.KEY + 2, H, box + Box.SETS, nodes)
     was_sent = memo(H, Table.SENT, 2 + nodes)
-    if not H[was_sent]:
-        H[was_sent] = True
+    if H[was_sent]:
+        H[At.COVER] = H[At.EARLIER] + H[was_sent] - 1
+        link(H, H[box + Box.SOURCE], H[box + Box.PARENT], Link.REPEATED)
+    else:
+        H[was_sent] = 1 + H[box + Box.PARENT]
         rename_box(H, box, H[orders_of(H, shared)])
         H[Short.TURNED + Box.SHARED] = H[shared + Shared.LEAST]
         write_row(H, Vector.SENT, Short.TURNED)

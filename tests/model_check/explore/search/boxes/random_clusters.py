@@ -12,9 +12,12 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
+from ionian.model_check.explore.certify.checker.checking import Checker
+from ionian.model_check.explore.certify.checker.claim import Claim
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.permutations import permutations, permute
+from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import Box, Short
 from ionian.model_check.explore.search.boxes.pilot import loose_choices
@@ -280,11 +283,14 @@ def compare(seed, folder):
     author = Author(seed)
     symmetry = author.random() < 0.6
     for protocol, truth in itertools.islice(small_protocols(author, folder), OF_A_TEXT):
-        search = box_search(protocol, symmetry=symmetry, audit=author.random() < 0.02)
+        search = box_search(protocol, symmetry=symmetry, certify=author.random() < 0.3)
         loose = [name for name in loose_choices(search.engine.program) if author.random() < 0.7]
         for chosen in ((), loose):
             difference = mismatch(search, truth, chosen)
             assert not difference, f"{difference}: seed {seed}, {protocol.without}, loose {chosen}"
+        if search.options.certify and not truth.is_violated:
+            claimed = Claim(protocol, search.engine.first, protocol.ir.safety_properties)
+            Checker(claimed, certificate_of_boxes(search)).run()
         yield "violated" if truth.is_violated else "loose" if search.outcome.loose else "exact"
 
 

@@ -1,7 +1,7 @@
 """Mistakes planted in the search over boxes.
 
-The comparison with CPython finds each. The audit alone finds each that loses a state or a
-violation. The loops run under CPython here, so that nothing is compiled for a mistake.
+The comparison with CPython finds each. The certificate of each that loses something is
+rejected. The loops run under CPython here, so that nothing is compiled for a mistake.
 """
 
 import inspect
@@ -9,9 +9,9 @@ import textwrap
 
 import pytest
 
-from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.prepare.reduction.locality import Locality
 from ionian.model_check.explore.search.boxes import program, search, sweep
+from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.kernel import (
     closure,
     cover,
@@ -20,6 +20,7 @@ from ionian.model_check.explore.search.boxes.kernel import (
     shadows,
     task,
 )
+from tests.model_check.explore.certify.test_checker import objection
 from tests.model_check.explore.search.boxes.random_clusters import Truth, box_search, mismatch
 from tests.model_check.explore.search.boxes.small_clusters import CASES
 
@@ -78,15 +79,19 @@ ADDING = {
 }
 
 
+def mutate(monkeypatch, function, right, wrong):
+    text, names = textwrap.dedent(inspect.getsource(function)), {}
+    assert right in text
+    exec(text.replace(right, wrong), function.__globals__, names)
+    monkeypatch.setattr(function, "__code__", names[function.__name__].__code__)
+
+
 @pytest.fixture
 def planted(load_spec, monkeypatch):
     monkeypatch.setenv("IONIAN_PROGRAM", "python")
 
     def plant(case, function, right, wrong):
-        text, names = textwrap.dedent(inspect.getsource(function)), {}
-        assert right in text
-        exec(text.replace(right, wrong), function.__globals__, names)
-        monkeypatch.setattr(function, "__code__", names[function.__name__].__code__)
+        mutate(monkeypatch, function, right, wrong)
         return load_spec(CASES[case]).Cluster()
 
     return plant
@@ -95,10 +100,9 @@ def planted(load_spec, monkeypatch):
 @pytest.mark.parametrize("name", LOSING)
 def test_a_mistake_that_loses_something(name, planted):
     protocol = planted(*LOSING[name])
-    found = box_search(protocol)
+    found = box_search(protocol, certify=True)
     assert mismatch(found, Truth(protocol, 1000))
-    with pytest.raises(AuditError):
-        box_search(protocol, audit=True).run()
+    assert objection(protocol, certificate_of_boxes(found))
 
 
 @pytest.mark.parametrize("name", ADDING)

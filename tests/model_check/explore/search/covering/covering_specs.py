@@ -4,10 +4,13 @@ import random
 
 import numpy as np
 
+from ionian.model_check.explore.certify.checker.checking import Checker
+from ionian.model_check.explore.certify.checker.claim import Claim
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.covering import covers
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.covering import loops
+from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from tests.model_check import random_messengers
 
@@ -96,6 +99,8 @@ def mismatch(protocol, reachable, **options):
     """Empty if the kept states are reachable, apart from dead messages, and cover all others."""
     search = CoveringSearch(protocol, Options(eager=True, cover=True, properties=(), **options))
     assert not search.run().stopped
+    if search.options.certify:
+        Checker(Claim(protocol, search.first, ()), certificate_of_covering(search)).run()
     kept = {search.state_of(search.kept.row(at)) for at in kept_offsets(search)}
     reduction = search.program.reduction
     reduced = set(map(reduction.forget, reachable))

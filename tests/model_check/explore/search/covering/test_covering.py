@@ -57,7 +57,7 @@ def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypat
         except SpecError:
             continue
         if (states := whole(protocol)) and len(states) > 4:
-            assert not mismatch(protocol, states, symmetry=seed % 8 > 1, workers=2, audit=True), (
+            assert not mismatch(protocol, states, symmetry=seed % 8 > 1, workers=2, certify=True), (
                 seed
             )
             compared += 1
@@ -114,13 +114,14 @@ def test_raft_has_the_same_cores_and_witnesses(spec, sizes, eager):
 @pytest.mark.parametrize("without", [(), ("truncate on conflict",)])
 def test_workers_and_buffers_change_nothing(without, monkeypatch):
     protocol = Raft(SMALL, without=without)
-    expected = search.CoveringSearch(protocol, replace(COVER, audit=True)).run()
+    roomy = search.CoveringSearch(protocol, COVER)
+    expected = roomy.run()
     monkeypatch.setattr(loops, "BLOCK", 400)
     monkeypatch.setattr(loops, "GROWTH", 64)
     monkeypatch.setattr(store.Successors.__init__, "__defaults__", (4,))
-    cramped = search.CoveringSearch(protocol, replace(COVER, workers=3, audit=True))
+    cramped = search.CoveringSearch(protocol, replace(COVER, workers=3))
     assert answer(cramped.run()) == answer(expected)
-    assert cramped.outcome.sample == expected.sample
+    assert list(cramped.sampled_states()) == list(roomy.sampled_states())
     assert len(cramped.kept.words) > 64 * 400
 
 

@@ -1,21 +1,19 @@
-"""Mistakes planted in covering. The audit catches each by itself, in an ordinary run."""
+"""Mutants of covering. The certificate of each that loses something is rejected."""
 
 import re
 
 import pytest
 
 from ionian.model_check.checking.check import check
-from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.prepare.reduction import message_sets
 from ionian.model_check.explore.search.covering import shadows, waiting
 from ionian.model_check.explore.search.covering.program import CoveringProgram
-from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.spec.language import Scope
 from ionian.spec.raft import Raft
+from tests.model_check.explore.certify.plain_checker import is_valid
+from tests.model_check.explore.certify.test_checker import objection, of_states
 from tests.model_check.explore.prepare.reduction.test_dead_messages import whole
 from tests.model_check.explore.search.covering.covering_specs import RECEIPT, letters, mismatch
-
-AUDITED = Options(eager=True, cover=True, symmetry=True, audit=True)
 
 
 def returns(function, value):
@@ -58,19 +56,21 @@ def plant(monkeypatch, pattern, replacement):
 
 
 def caught(protocol):
-    with pytest.raises(AuditError):
-        CoveringSearch(protocol, AUDITED).run()
+    assert objection(protocol, of_states(protocol))
 
 
 def test_without_a_mistake(protocol):
-    assert not mismatch(protocol, whole(protocol), symmetry=True, audit=True)
+    assert not mismatch(protocol, whole(protocol), symmetry=True)
+    assert not objection(protocol, of_states(protocol))
 
 
 @pytest.mark.parametrize("name", IN_THE_PROGRAM)
 def test_in_the_program(name, protocol, monkeypatch):
     plant(monkeypatch, *IN_THE_PROGRAM[name])
-    caught(protocol)
-    if name != "messages keep their names":  # this one drops states whose true cover comes later
+    if name == "messages keep their names":  # this one drops states whose true cover comes later
+        assert is_valid(protocol, of_states(protocol))
+    else:
+        caught(protocol)
         assert mismatch(protocol, whole(protocol), symmetry=True)
 
 
@@ -91,7 +91,7 @@ def test_an_invariant_is_not_checked(load_spec, monkeypatch):
     plant(monkeypatch, *returns("invariant_fine", True))
     found = check(load_spec(letters(invariant="self.now < 2")).Letters(), cover=True)
     assert found.verdict == "violated"
-    assert "the audit finds that `fine` is false" in found.warnings[0]
+    assert "rejected: one of its states violates a property" in found.warnings[0]
 
 
 def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
@@ -107,4 +107,4 @@ def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch
         cover=True,
     )
     assert found.verdict == "violated"
-    assert "a state with more messages cannot do `read`" in found.warnings[0]
+    assert "more messages may disable or change `read`" in found.warnings[0]

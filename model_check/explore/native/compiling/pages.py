@@ -7,13 +7,12 @@ import sys
 from contextlib import suppress
 
 import numpy as np
-
-from ionian.model_check.explore.search.storing.table import Words
+import numpy.typing as npt
 
 _MAP_NORESERVE = 0x4000
 
 
-def reserved(most: int, fixed: int) -> Words:
+def reserved(most: int, fixed: int) -> npt.NDArray[np.int64]:
     """Addresses for a heap, which never moves. The system provides a page when it is written.
 
     The first `fixed` words are used sparsely, so they get small pages.

@@ -1,0 +1,120 @@
+"""Establishes the assumptions, and then checks all entries of a certificate on several threads."""
+
+from __future__ import annotations
+
+import functools
+import os
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
+
+import numpy as np
+
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.kernel.boxes import check_boxes
+from ionian.model_check.explore.certify.checker.kernel.memory import MOST_WORDS, At, Failure
+from ionian.model_check.explore.certify.checker.kernel.states import check_states, index_states
+from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
+from ionian.model_check.explore.certify.checker.program import Program
+from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
+from ionian.model_check.explore.certify.checker.worker import Worker
+from ionian.model_check.explore.common.certificate import Certificate, TooLarge
+from ionian.model_check.explore.native.compiling.compiler import Compiled, address_of, compiled
+
+_REASONS = {
+    Failure.MALFORMED: "it is malformed",
+    Failure.NOT_CONTAINED: "it lacks an initial state, or a successor of one of its states",
+    Failure.STATE: "one of its states violates a property",
+    Failure.STEP: "one of its steps violates a property",
+    Failure.UNDEFINED: "an expression is undefined in one of its states",
+    Failure.MESSAGE: "a step sends a message that it does not list",
+    Failure.EFFECTS: "it ignores a message that can still have an effect",
+}
+_ANSWER = ((np.dtype(np.int64), True), *[(np.int64, False)] * 4)
+_SECONDS_PER_ANSWER = 0.2e-6
+_SLICE_SECONDS = 0.1
+"""Compiled code cannot be interrupted, so it gets about so much work at a time."""
+ENTRIES_PER_WORKER = 5000
+"""With fewer, a further worker would only repeat the results of the first."""
+CACHE_WORDS = 1 << 25
+"""A worker starts with empty memory once it has used so many words."""
+
+Loop = Callable[..., None]
+
+
+@functools.cache
+def _compiled(loop: Loop, _mode: str | None) -> Loop:
+    return compiled(loop)
+
+
+class Checker:
+    """The check of one certificate. Its constructor and `run` raise Rejected or TooLarge."""
+
+    def __init__(self, claim: Claim, certificate: Certificate) -> None:
+        demand_monotone(claim, certificate.message_sets)
+        demand_symmetric(claim, certificate.sorts)
+        if certificate.node and len(certificate.data) >= MOST_WORDS:
+            raise TooLarge("the certificate exceeds 4 GB")
+        self.claim = claim
+        self.certificate = certificate
+        self.program = Program(claim, certificate)
+        self.code = Compiled(self.program.source)
+        self._count = len(certificate.entries)
+        self._index = np.zeros(0, np.int64)
+        self._lock = threading.Lock()
+        self._next = 0
+
+    def run(self, workers: int = 1, poll: Callable[[], None] = lambda: None) -> None:
+        """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
+        loop: Loop = check_boxes if self.certificate.node else check_states
+        if not self.certificate.node:
+            self._index = np.zeros(4 * self._count + 2, np.int64)
+            self._for_all_entries(index_states, 1, poll)
+        worker = Worker(self.program, self.certificate)
+        for state in self.claim.initial_states:
+            worker.put_row(state)
+            self._call(loop, worker, range(-1, 0))
+        self._for_all_entries(loop, min(workers, 1 + self._count // ENTRIES_PER_WORKER), poll)
+
+    def _for_all_entries(self, loop: Loop, workers: int, poll: Callable[[], None]) -> None:
+        self._next = 0
+        with ThreadPoolExecutor(workers) as pool:
+            try:
+                running = {pool.submit(self._work, loop) for _ in range(workers)}
+                while running:
+                    poll()
+                    ended, running = wait(running, _SLICE_SECONDS, FIRST_EXCEPTION)
+                    for thread in ended:
+                        thread.result()
+            finally:
+                self._take(self._count)  # so that the other threads end too
+
+    def _take(self, most: int) -> range:
+        with self._lock:
+            numbers = range(self._next, min(self._next + most, self._count))
+            self._next = numbers.stop
+        return numbers
+
+    def _work(self, loop: Loop) -> None:
+        worker, size = Worker(self.program, self.certificate), 1
+        while numbers := self._take(size):
+            if worker.used_words > CACHE_WORDS:
+                worker = Worker(self.program, self.certificate)
+            began = time.thread_time()
+            self._call(loop, worker, numbers)
+            is_quick = time.thread_time() - began < _SLICE_SECONDS / 2
+            size = 2 * size if is_quick else (size + 1) // 2
+
+    def _call(self, loop: Loop, worker: Worker, numbers: range) -> None:
+        words, certificate = worker.words, self.certificate
+        # The program is optimized once it has answered often.
+        seconds, words[At.QUESTIONS] = words.item(At.QUESTIONS) * _SECONDS_PER_ANSWER, 0
+        words[At.PROGRAM] = address_of(self.code.answer, _ANSWER, seconds)
+        hints = certificate.initial_links if certificate.node else self._index
+        run = _compiled(loop, os.environ.get("IONIAN_PROGRAM"))
+        run(words, certificate.data, certificate.entries, hints, numbers.start, numbers.stop)
+        if words[At.FAILURE] == Failure.TOO_LARGE:
+            raise TooLarge("a state or a box has too many steps for the checker")
+        if words[At.FAILURE]:
+            raise Rejected(_REASONS[words.item(At.FAILURE)])

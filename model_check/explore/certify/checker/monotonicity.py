@@ -1,0 +1,152 @@
+"""Establishes that more messages disable no step, change no effect, and repair no violation.
+
+It computes how each value may move when the sets of messages grow. False is less than true, and
+sets are ordered by inclusion. An expression without a rule may move either way if any part moves.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import Flag
+
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.spec.language import ir
+from ionian.spec.language.types import SetType
+
+
+class Trend(Flag):
+    """The directions in which a value may move."""
+
+    FIXED = 0
+    RISES = 1
+    FALLS = 2
+    EITHER = RISES | FALLS
+
+    @property
+    def opposite(self) -> Trend:
+        """The trend of the negated value."""
+        return self if self in (Trend.FIXED, Trend.EITHER) else ~self
+
+
+def demand_monotone(claim: Claim, message_sets: frozenset[str]) -> None:
+    """Raise Rejected unless the claim is monotone in these sets."""
+    spec = claim.protocol.ir
+    if not all(isinstance(spec.variable(name).type, SetType) for name in message_sets):
+        raise Rejected("a variable with messages is not a set")
+    for action in spec.actions:
+        trends = _Trends(message_sets)
+        if Trend.FALLS in trends.of_choices(action.parameters) or not trends.allow(action.body):
+            raise Rejected(f"more messages may disable or change `{action.name}`")
+    for condition in (*claim.properties, *claim.constraints):
+        forbidden = Trend.RISES if condition.kind == "invariant" else Trend.EITHER
+        if _Trends(message_sets).of(condition.body) & forbidden:
+            raise Rejected(f"more messages may hide a violation of `{condition.name}`")
+    if ir.reads(*claim.mapping) & message_sets:
+        raise Rejected("the refinement mapping reads messages")
+
+
+class _Trends:
+    """The trends within one action, property or helper."""
+
+    def __init__(self, message_sets: frozenset[str]) -> None:
+        self.message_sets = message_sets
+        self.names: dict[str, Trend] = {}
+
+    def allow(self, body: Iterable[ir.Statement]) -> bool:
+        """Whether some statements stay enabled, and have the same effect."""
+        return all(map(self._allow, body))
+
+    def _allow(self, s: ir.Statement) -> bool:
+        match s:
+            case ir.Require():
+                return Trend.FALLS not in self.of(s.condition)
+            case ir.Let():
+                self._bind(s)
+                return True
+            case ir.If():
+                return not self.of(s.condition) and self.allow((*s.then, *s.otherwise))
+            case ir.ForEach():
+                return not self.of(s.binder) and self.allow(s.body)
+            case ir.Perform():
+                return self._enter(s.procedure, s.arguments).allow(s.procedure.body)
+            case ir.Store() | ir.Remove() if s.variable in self.message_sets:
+                return False
+        return not self.of(s)
+
+    def of(self, *parts: object) -> Trend:
+        """The trend of a value that rises with each of some parts."""
+        trend = Trend.FIXED
+        for part in parts:
+            trend |= self._of(part)
+        return trend
+
+    def of_choices(self, binders: Iterable[ir.Binder]) -> Trend:
+        """The trend of the set of values that some bound variables take."""
+        return self.of(*(part for binder in binders for part in (binder.domain, *binder.filters)))
+
+    def _of(self, e: object) -> Trend:
+        match e:
+            case ir.Read() if e.variable in self.message_sets:
+                return Trend.RISES
+            case ir.Name():
+                return self.names.get(e.name, Trend.FIXED)
+            case ir.LetIn():
+                self._bind(e)
+                return self.of(e.body)
+            case ir.Call():
+                return self._enter(e.helper, e.arguments).of(e.helper.body)
+            case ir.Not():
+                return self.of(e.operand).opposite
+            case ir.Compare():
+                return self._of_comparison(e)
+            case ir.SetOperation(operator="-") | ir.Arithmetic(operator="-"):
+                return self.of(e.left) | self.of(e.right).opposite
+            case ir.Junction() | ir.SetOperation() | ir.Arithmetic(operator="+") | ir.Extremum():
+                return self.of(*ir.children(e))
+            case ir.IsQuorum() | ir.SetDomain() | ir.Size(of=ir.Expr(type=SetType())):
+                return self.of(*ir.children(e))
+            case ir.Arithmetic(operator="*") if ir.never_negative(e):
+                return self.of(e.left, e.right)
+            case ir.Arithmetic(operator="*") if ir.never_negative(e.left):
+                return self._unordered(e.left) | self.of(e.right)
+            case ir.Arithmetic(operator="*" | "//") if ir.never_negative(e.right):
+                return self.of(e.left) | self._unordered(e.right)
+            case ir.Conditional():
+                return self._unordered(e.condition) | self.of(e.then, e.otherwise)
+            case ir.Member():
+                return self._unordered(e.element) | self.of(e.set)
+            case ir.IsMajority():
+                return self._unordered(e.of) | self.of(e.members)
+            case ir.SetComprehension():
+                return self.of_choices(e.binders) | self._unordered(e.element)
+            case ir.Quantifier(operator="all"):
+                return self.of_choices(e.binders).opposite | self.of(e.body)
+            case ir.Quantifier(operator="any"):
+                return self.of_choices(e.binders) | self.of(e.body)
+            case ir.Total() if ir.never_negative(e.body):
+                return self.of_choices(e.binders) | self.of(e.body)
+        return self._unordered(*ir.children(e))
+
+    def _of_comparison(self, e: ir.Compare) -> Trend:
+        if e.operator not in ("==", "!="):
+            return self.of(e.ascending.left).opposite | self.of(e.ascending.right)
+        # To differ from the least value is to be greater.
+        for value, other in ((e.left, e.right), (e.right, e.left)):
+            is_zero = other == ir.Const(type=other.type, value=0) and ir.never_negative(value)
+            if is_zero or other == ir.SetExpr(type=other.type, elements=()):
+                return self.of(value) if e.operator == "!=" else self.of(value).opposite
+        return self._unordered(e.left, e.right)
+
+    def _unordered(self, *parts: object) -> Trend:
+        """The trend of a value that depends on some parts in an unknown way."""
+        return Trend.EITHER if self.of(*parts) else Trend.FIXED
+
+    def _bind(self, let: ir.Let | ir.LetIn) -> None:
+        # Both branches of an `if` may bind the same name.
+        self.names[let.name] = self.of(let.value) | self.names.get(let.name, Trend.FIXED)
+
+    def _enter(self, callee: ir.Helper | ir.Procedure, arguments: Iterable[ir.Expr]) -> _Trends:
+        inner = _Trends(self.message_sets)
+        for (name, _), argument in zip(callee.parameters, arguments, strict=True):
+            inner.names[name] = self.of(argument)
+        return inner

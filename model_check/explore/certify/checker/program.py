@@ -1,0 +1,185 @@
+"""Generates the code of a claim: its steps, its properties and its renamings.
+
+Actions or properties with the same footprint form a *group*, which is evaluated as one.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.kernel import memory
+from ionian.model_check.explore.certify.checker.locality import Footprint, Locality, conjuncts
+from ionian.model_check.explore.common.certificate import Certificate
+from ionian.model_check.explore.native.compiling import kernel, orders, runtime
+from ionian.model_check.explore.native.generating.actions import (
+    ActionTranslator,
+    define,
+)
+from ionian.model_check.explore.native.generating.emitter import Writer
+from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.properties import (
+    call_of,
+    write_property,
+    write_type_invariant,
+)
+from ionian.model_check.explore.native.generating.refinement import write_refinement
+from ionian.model_check.explore.native.generating.symmetry import Orbit
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL
+
+_MOVER = "moving node"
+_OF_ACTION = "(S, o, n, h, p, C, CO, TH, CM, notes, EV)"
+_OF_PROPERTY = "(S, o, n, C, c, m, notes)"
+_WELL_TYPED = "well_typed(S, o, n)"
+
+_ENTRY = """
+def answer(S, question, o, first, second):
+    notes = part_of(S, Scratch.NOTES, NOTES)
+    n = S[o - 1] - FIXED_WORDS
+    if question == Question.RENAME:
+        return renamed_row(S, o, n, first, part_of(S, Scratch.RENAMED, ROOM))
+    if question == Question.SIGNATURE:
+        return signature(S, o, n)
+    if question == Question.STATE:
+        return state_holds(first, S, o, n, S, o, n, notes)
+    if question == Question.STEP:
+        return step_holds(S, o, n, S, first, second - FIXED_WORDS, notes)
+    notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
+    C = part_of(S, Scratch.SUCCESSORS, ROOM)
+    CO = part_of(S, Scratch.OFFSETS, MOST_STEPS)
+    unused = part_of(S, Scratch.UNUSED, ROOM)
+    hashes = np.empty(MOST_STEPS, np.uint64)
+    steps(first, S, o, n, np.uint64(0), second, C, CO, hashes, unused, notes, unused)
+    return notes[ROWS]
+"""
+
+
+@dataclass
+class Group:
+    """Calls of generated functions. `movers` are the nodes that take them, if they are steps."""
+
+    footprint: Footprint
+    movers: range
+    calls: list[str] = field(default_factory=list)
+
+
+class Program:
+    """The source of `answer`, which `kernel/rows.py` calls. Raises Rejected."""
+
+    def __init__(self, claim: Claim, certificate: Certificate) -> None:
+        self.claim = claim
+        self.layout = Layout(claim.protocol)
+        self.writer = Writer(self.layout)
+        self.locality: Locality | None = None
+        if node := certificate.node:
+            self.locality = Locality(claim, certificate.message_sets, node, self.layout.size(node))
+            if claim.constraints:
+                raise Rejected("boxes cannot be checked under a constraint")
+        self.actions = self._write_actions()
+        self.properties = self._write_properties()
+        self._write_renaming(certificate)
+
+    @property
+    def source(self) -> str:
+        """The text of the program."""
+        lines = [f"from {m.__name__} import *" for m in (runtime, orders, kernel, memory)]
+        lines += ["import numpy as np", f"FIXED_WORDS = {self.layout.fixed_words}"]
+        lines += [f"{name} = np.array({v}, np.int64)" for name, v in self.writer.tables.items()]
+        return "\n".join([*lines, *self.writer.lines, _ENTRY])
+
+    def _write_actions(self) -> list[Group]:
+        groups: dict[object, Group] = {}
+        for number, action in enumerate(self.claim.protocol.ir.actions):
+            footprint, movers = Footprint(), range(1)
+            if self.locality:
+                owner = self.locality.owner(action)
+                footprint = self.locality.of_action(action, owner)
+                if owner:
+                    action, movers = _taken_by_mover(action, owner), range(self.locality.nodes)
+            call = f"action_{number}{_OF_ACTION}"
+            # A message enables no receipt from another set, so these can share a group.
+            key = replace(footprint, one_of=frozenset()), bool(footprint.one_of), movers
+            group = groups.setdefault(key, Group(footprint, movers))
+            group.footprint = replace(footprint, one_of=footprint.one_of | group.footprint.one_of)
+            group.calls.append(call)
+            define(self.writer, call)
+            self.writer.line("leaves = False")
+            self.writer.leaves = False
+            translator = _Uncounted(self.writer, number, None)
+            translator.names[_MOVER] = "p"
+            translator.write(action)
+        constraints = [self._write_condition(each) for each in self.claim.constraints]
+        define(self.writer, f"steps(group, {_OF_ACTION[1:]}")
+        self.writer.when(f"not ({_conjunction(constraints)})", "return")
+        for number, group in enumerate(groups.values()):
+            self.writer.when(f"group == {number}", *group.calls)
+        return list(groups.values())
+
+    def _write_properties(self) -> list[Group]:
+        calls = {self._write_condition(p): p for p in self.claim.properties}
+        on_steps = [call for call, p in calls.items() if p.on_step]
+        if self.claim.refinement:
+            abstract, mapping = abstraction(self.claim.protocol, self.claim.refinement.name)
+            write_refinement(self.writer, Layout(abstract, coded=self.layout.coded), mapping)
+            on_steps.append(f"allowed_by_mapping{_OF_PROPERTY}")
+        define(self.writer, f"step_holds{_OF_PROPERTY}")
+        self.writer.line(f"return {_conjunction(on_steps)}")
+        if self.locality:
+            groups = self._grouped(self.locality, calls)
+        else:
+            invariants = [call for call in calls if call not in on_steps]
+            groups = [Group(Footprint(), range(0), [_WELL_TYPED, *invariants])]
+        write_type_invariant(self.writer)
+        define(self.writer, f"state_holds(group, {_OF_PROPERTY[1:]}")
+        for number, group in enumerate(groups):
+            self.writer.when(f"group == {number}", f"return {_conjunction(group.calls)}")
+        self.writer.line("return False")
+        return groups
+
+    def _grouped(self, locality: Locality, calls: dict[str, ir.Property]) -> list[Group]:
+        """The tests of the states of a box. A property of steps is tested with a stutter."""
+        tests = {
+            Footprint(shared=True): [_WELL_TYPED],
+            Footprint(1, locality.local): [_WELL_TYPED],
+        }
+        parts = {call: conjuncts(p.body, {}) for call, p in calls.items()}
+        if self.claim.refinement:
+            parts[f"allowed_by_mapping{_OF_PROPERTY}"] = [locality.mapping]
+        for call, reads in parts.items():
+            footprint = locality.of_conjuncts(reads)
+            if footprint.nodes == 1 and not footprint.shared:
+                footprint = replace(footprint, view=locality.local)
+            tests.setdefault(footprint, []).append(call)
+        return [Group(footprint, range(0), members) for footprint, members in tests.items()]
+
+    def _write_condition(self, condition: ir.Property) -> str:
+        write_property(self.writer, condition)
+        return call_of(condition)
+
+    def _write_renaming(self, certificate: Certificate) -> None:
+        """Write `renamed_row`, and the `signature` that only `kernel/index.py` uses."""
+        orbit = Orbit(self.writer, list(certificate.sorts))
+        orbit.write_renamed_row()
+        slots = [s for s in orbit.slots if s.variable.name not in certificate.message_sets]
+        orbit.write_key_of([] if self.locality else slots)
+        define(self.writer, "signature(S, o, n)")
+        self.writer.line("key, S[At.ORDER], S[At.TIES] = key_of(S, o, n)")
+        self.writer.line("return np.int64(key >> 33)")
+
+
+class _Uncounted(ActionTranslator):
+    def _count(self, act: ir.Action) -> None:
+        """The checker reports no coverage."""
+
+
+def _taken_by_mover(action: ir.Action, owner: ir.Expr) -> ir.Action:
+    """The steps of an action that one node takes."""
+    mover = ir.Name(type=owner.type, name=_MOVER)
+    is_mover = ir.Compare(type=BOOL, operator="==", left=owner, right=mover)
+    return replace(action, body=(ir.Require(condition=is_mover), *action.body))
+
+
+def _conjunction(calls: list[str]) -> str:
+    return " and ".join(calls) or "True"

@@ -1,0 +1,33 @@
+"""The successors of a state by the checker's generated code, which the audit tests."""
+
+from __future__ import annotations
+
+import itertools
+
+from ionian.model_check.explore.certify.checker.checking import Checker
+from ionian.model_check.explore.certify.checker.kernel.memory import Question, Scratch
+from ionian.model_check.explore.certify.checker.worker import Worker
+from ionian.spec.language import State
+
+
+class CompiledSteps:
+    """Asks each group of actions, for each node that may take them."""
+
+    def __init__(self, checker: Checker) -> None:
+        self.checker = checker
+        self.worker = Worker(checker.program, checker.certificate)
+
+    def are_exactly(self, state: State, successors: set[State]) -> bool:
+        """Whether the code finds these successors of a state, and no others."""
+        words, found = self.worker.words, set[tuple[int, ...]]()
+        self.worker.put_row(state)
+        for number, group in enumerate(self.checker.program.actions):
+            for mover in group.movers:
+                count = self.checker.code.answer(
+                    words, Question.SUCCESSORS, Scratch.ROW, number, mover
+                )
+                starts = Scratch.SUCCESSORS + words[Scratch.OFFSETS :][: count + 1]
+                found |= {
+                    tuple(words[low:high].tolist()) for low, high in itertools.pairwise(starts)
+                }
+        return found == {tuple(self.worker.layout.pack(after)) for after in successors}

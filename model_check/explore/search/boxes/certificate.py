@@ -1,0 +1,176 @@
+"""Turns a finished search over boxes into a certificate. Nothing here is trusted."""
+
+from __future__ import annotations
+
+import itertools
+from dataclasses import replace
+
+import numpy as np
+
+from ionian.model_check.explore.common.certificate import BoxEntry, Certificate
+from ionian.model_check.explore.common.contract import Stopped
+from ionian.model_check.explore.search.boxes.fates import answer_words
+from ionian.model_check.explore.search.boxes.kernel.commands import Command
+from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Link, Long
+from ionian.model_check.explore.search.boxes.program import BoxProgram
+from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.boxes.store import Heap, Rows
+from ionian.model_check.explore.search.boxes.sweep import Sweep
+from ionian.model_check.explore.search.storing.table import Words
+
+_ROWS_PER_CALL = 50_000
+
+
+def certificate_of_boxes(search: BoxSearch) -> Certificate:
+    """The uncovered boxes of a search that has recorded its links."""
+    if search.options.save and search.engine.program.reduction.watchers:
+        # A saved search drops messages that the checker needs (`MessageReduction`).
+        search = BoxSearch(search.protocol, replace(search.options, save=None, progress=None))
+        if reason := search.run().stopped:
+            raise Stopped(reason)
+    sweep = search.sweep
+    program, worker = sweep.crew.engine.program, sweep.crew.own
+    sweep.crew.members.clear()  # their memory is no longer needed
+    worker.renew(worker.heap.capacity)
+    rows = np.concatenate(sweep.kept)
+    is_listed = rows[:, Box.IS_COVERED] == 0
+    rows = rows[is_listed]
+    links = _Links(sweep, is_listed)
+
+    effect_rows = worker.with_room(lambda: _number_messages(sweep, worker.heap))
+    heap = worker.heap
+    for start in range(0, len(rows), _ROWS_PER_CALL):
+        heap.run(Command.EXPORT, effect_rows, rows=rows[start : start + _ROWS_PER_CALL])
+    values = heap.words[heap[Arena.PASSING + Arena.START] : heap[Arena.PASSING + Arena.NEXT]]
+
+    size = BoxEntry.SETS + program.nodes
+    lists = np.full((len(rows), 1 + size), size, np.int64)
+    boxes = lists[:, 1:]
+    boxes[:, BoxEntry.SHARED] = rows[:, Box.SHARED]
+    boxes[:, BoxEntry.MESSAGES] = rows[:, Box.MAIL]
+    boxes[:, BoxEntry.LINKS] = len(values) + links.positions[1:]
+    boxes[:, BoxEntry.SETS :] = rows[:, Box.SETS :]
+    data = np.concatenate([values, links.data, lists.ravel()])
+    messages = tuple(heap.items(Long.MESSAGES)[1:])
+    worker.renew(heap.capacity)
+    return Certificate(
+        message_sets=program.locality.sent,
+        messages=messages,
+        sorts=tuple(program.sorts),
+        data=data,
+        entries=np.arange(len(data) - lists.size + 1, len(data), 1 + size, dtype=np.int64),
+        node=program.locality.node,
+        effect_rows=effect_rows,
+        initial_links=len(values) + links.positions.item(0),
+    )
+
+
+def _number_messages(sweep: Sweep, heap: Heap) -> int:
+    """Number the messages in an empty heap, replies first. Returns the rows that effects need."""
+    program = sweep.crew.engine.program
+    heap.words[At.JOINTS] = heap.new_list([])  # no numbers for permits
+    heap.words[Long.MESSAGES + Item.COUNT] = 1
+    for receipt in itertools.chain(*program.reduction.receipts.values()):
+        for word in answer_words(program.layout, receipt):
+            heap.run(Command.MESSAGE_OF, word)
+    effect_rows = heap[Long.MESSAGES + Item.COUNT]
+    for word in sorted(sweep.crew.messages - {0}):
+        heap.run(Command.MESSAGE_OF, word)
+    return effect_rows
+
+
+class _Links:
+    """The lists of links, at `positions` of `data`: for the initial states, then for each box."""
+
+    def __init__(self, sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -> None:
+        self.after = _compositions(sweep.crew.engine.program)
+        sizes = [len(rows) for rows in sweep.kept]
+        self.task_of = np.repeat(np.arange(len(sizes), dtype=np.int32), sizes)
+        links = _with_global_numbers(sweep, is_listed)
+        self._follow_covers(links[links[:, Link.ORDER] == Link.RETIRED])
+        steps = links[links[:, Link.ORDER] >= 0]
+        repeats = self._repeated(steps, links[links[:, Link.ORDER] == Link.REPEATED])
+        del links
+        # The initial states have the parent -1, which selects the last element.
+        numbers = np.append(np.cumsum(is_listed), 0)
+        has_list = np.append(is_listed, True)
+        keys = [
+            self._keys(part[has_list[part[:, Link.PARENT]]], numbers) for part in (steps, repeats)
+        ]
+        self._pack(np.concatenate(keys), 1 + int(is_listed.sum()))
+
+    def _follow_covers(self, retired: Rows) -> None:
+        """Find the uncovered box at the end of each chain of covers, and the renaming to it."""
+        self.cover = np.arange(len(self.task_of))
+        self.order: Rows = np.zeros(len(self.cover), np.int32)
+        self.cover[retired[:, Link.PARENT]] = retired[:, Link.COVER]
+        self.order[retired[:, Link.PARENT]] = retired[:, Link.COVER_ORDER]
+        for _ in range(len(retired).bit_length()):
+            if (self.cover[self.cover] == self.cover).all():
+                break
+            self.order = self.after[self.order[self.cover], self.order]
+            self.cover = self.cover[self.cover]
+
+    def _repeated(self, steps: Rows, repeats: Rows) -> Rows:
+        """A box that repeats an exit of another one gets all its links to other tasks."""
+        steps = steps[steps[:, Link.SOURCE] != self.task_of[steps[:, Link.COVER]]]
+        steps = steps[np.argsort(steps[:, Link.PARENT])]
+        parents, originals = steps[:, Link.PARENT], repeats[:, Link.COVER]
+        stops = np.searchsorted(parents, originals, "right")
+        counts = stops - np.searchsorted(parents, originals)
+        copies: Rows = steps[np.repeat(stops - np.cumsum(counts), counts) + np.arange(counts.sum())]
+        copies[:, Link.PARENT] = np.repeat(repeats[:, Link.PARENT], counts)
+        return copies
+
+    def _keys(self, steps: Rows, numbers: Words) -> Words:
+        """One number for each link, made of its list, its box and its renaming."""
+        covers = steps[:, Link.COVER]
+        orders = self.after[steps[:, Link.COVER_ORDER], steps[:, Link.ORDER]]
+        orders = self.after[self.order[covers], orders]
+        # The search renames a successor to fit its cover, and the checker does the opposite.
+        inverses = self.after.argmin(axis=1)
+        keys: Words = numbers[steps[:, Link.PARENT]] * len(self.cover)
+        keys += numbers[self.cover[covers]] - 1
+        keys *= len(self.after)
+        keys += inverses[orders]
+        return keys
+
+    def _pack(self, keys: Words, lists: int) -> None:
+        keys.sort()
+        keys, renamings = np.divmod(keys[np.diff(keys, prepend=-1) != 0], len(self.after))
+        owners, boxes = np.divmod(keys, len(self.cover))
+        lengths = 2 * np.bincount(owners, minlength=lists)
+        self.positions = np.cumsum(lengths + 1) - lengths
+        self.data = np.zeros(lists + 2 * len(keys), np.int64)
+        self.data[self.positions - 1] = lengths
+        places = 2 * np.arange(len(keys)) + owners + 1
+        self.data[places], self.data[places + 1] = boxes, renamings
+
+
+def _with_global_numbers(sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -> Rows:
+    """Take the links out of a sweep, and number their boxes across all tasks."""
+    starts = np.cumsum([0, *map(len, sweep.kept)])
+    found = []
+    for tasks in sweep.tasks_of.values():
+        boxes = np.zeros(0, np.int64)
+        for task in tasks:
+            boxes = np.append(boxes[is_listed[boxes]], np.arange(starts[task], starts[task + 1]))
+            links = sweep.links.pop(task).copy()
+            links[:, Link.COVER] = boxes[links[:, Link.COVER]]
+            sources = links[:, Link.SOURCE]
+            links[:, Link.PARENT] = np.where(
+                sources < 0, -1, starts[sources] + links[:, Link.PARENT]
+            )
+            found.append(links)
+    return np.concatenate(found)
+
+
+def _compositions(program: BoxProgram) -> Rows:
+    """The table whose entry i, j is the number of renaming i after renaming j."""
+    table = np.zeros((1, 1), np.int64)
+    for size in map(program.layout.size, program.sorts):
+        permutations = np.array(list(itertools.permutations(range(size))))
+        digits = size ** np.arange(size)[::-1]
+        own = np.searchsorted(permutations @ digits, permutations[:, permutations] @ digits)
+        table = np.kron(table, np.full_like(own, len(own))) + np.tile(own, table.shape)
+    return table.astype(np.int32)

@@ -1,0 +1,61 @@
+"""The compiled part of a certificate's export. The program repeats the text of these functions.
+
+A certificate lists all messages, also those that are dead as soon as they are sent. So each worker
+notes what its steps send, in a hash table that begins at `notes[SENT]`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import numpy as np
+
+from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, home, mix
+from ionian.model_check.explore.native.kernel_types import Array, Word, generated
+
+MOST_MESSAGES = 8192
+SENT_SLOTS = 2 * MOST_MESSAGES
+"""The word after the slots counts the messages."""
+
+# Placeholders for the generated functions and constants.
+SENT = MESSAGE_TAGS = 0
+CORE_MASK: Array[Word] = np.zeros(0, np.int64)
+is_sent_or_dead: Callable[[Word, Word, Array[Word], Word, Word, Array[Word]], bool] = generated
+
+
+def note_sent(notes: Array[Word], message: Word) -> None:
+    """Note a message: the number of its set << TAG_SHIFT | its code. Sets count from 1."""
+    slot = home(mix(message), SENT_SLOTS)
+    while notes[SENT + slot] != message and notes[SENT + slot] != 0:
+        slot = slot + 1 & SENT_SLOTS - 1
+    if notes[SENT + slot] == 0 and notes[SENT + SENT_SLOTS] <= MOST_MESSAGES:
+        notes[SENT + slot] = message
+        notes[SENT + SENT_SLOTS] += 1
+
+
+def export_states(
+    kept: Array[Word],
+    offsets: Array[Word],
+    messages: Array[Word],
+    notes: Array[Word],
+    data: Array[Word],
+    entries: Array[Word],
+) -> None:
+    """Write kept states as entries of a certificate. Each gets the messages that are dead in it."""
+    for i in range(offsets.size):
+        at, entry = offsets[i], entries[i]
+        tail = kept[at - 1] >> 33
+        for k in range(1, messages.size + 1):
+            number, code = messages[k - 1] >> TAG_SHIFT, messages[k - 1] & (1 << TAG_SHIFT) - 1
+            if is_sent_or_dead(number, code, kept, at, tail, notes):
+                data[entry + (k >> 6)] |= Word(1) << (k & 63)
+        stop = entry + messages.size // 64 + 1
+        for j in range(FIXED_WORDS):
+            data[stop + j] = kept[at + j] & CORE_MASK[j]
+        stop += FIXED_WORDS
+        for j in range(at + FIXED_WORDS, at + FIXED_WORDS + tail):
+            if MESSAGE_TAGS >> (kept[j] >> TAG_SHIFT) & 1 == 0:
+                data[stop] = kept[j]
+                stop += 1
+        data[entry - 1] = stop - entry

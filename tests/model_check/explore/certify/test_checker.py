@@ -1,0 +1,173 @@
+"""The checker accepts the certificates of true claims, and only certificates that are valid."""
+
+import itertools
+import random
+from dataclasses import replace
+
+import pytest
+
+from ionian.model_check.explore.certify.checker import checking
+from ionian.model_check.explore.certify.checker.checking import Checker
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.common.certificate import BoxEntry
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
+from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
+from ionian.model_check.explore.search.covering.search import CoveringSearch
+from tests.model_check.explore.certify.plain_checker import is_valid, list_at
+from tests.model_check.explore.search.boxes.random_clusters import (
+    Author,
+    Truth,
+    action,
+    box_search,
+    cluster,
+    small_protocols,
+)
+from tests.model_check.explore.search.boxes.small_clusters import CASES, SWITCH, safe
+from tests.tiers import long_except
+
+
+def of_boxes(protocol, symmetry=True):
+    """The search checks no property, so it also makes a certificate for a false claim."""
+    search = box_search(protocol, symmetry=symmetry, properties=(), certify=True)
+    search.run()
+    return certificate_of_boxes(search)
+
+
+def of_states(protocol, symmetry=True):
+    options = Options(symmetry=symmetry, eager=True, cover=True, properties=(), certify=True)
+    search = CoveringSearch(protocol, options)
+    search.run()
+    return certificate_of_covering(search)
+
+
+def claim_of(protocol):
+    return Claim(protocol, tuple(protocol.initial_states()), protocol.ir.safety_properties)
+
+
+def objection(protocol, certificate, workers=1):
+    try:
+        Checker(claim_of(protocol), certificate).run(workers)
+    except Rejected as reason:
+        return str(reason)
+    return ""
+
+
+def damaged(certificate, chance):
+    """A certificate with one random change. All its words still encode values."""
+    data, entry = certificate.data.copy(), chance.choice(certificate.entries)
+    other, bit = (
+        chance.choice(certificate.entries),
+        2 << chance.randrange(len(certificate.messages)),
+    )
+    if not certificate.node:
+        data[entry] ^= bit
+        return replace(certificate, data=data)
+    field = BoxEntry.SETS + chance.randrange(2)
+    members = data[entry + field]
+    local = chance.choice(list_at(certificate, members))
+    another = chance.choice(list_at(certificate, data[other + field]))
+    match chance.randrange(6):
+        case 0:
+            data[data[entry + BoxEntry.MESSAGES]] ^= bit
+        case 1:
+            data[data[local] + chance.randrange(certificate.effect_rows)] ^= bit
+        case 2:
+            data[local] = data[another]
+        case 3:
+            data[members + chance.randrange(data[members - 1])] = another
+        case 4:
+            data[entry + field] = data[other + field]
+        case 5:
+            data[entry + BoxEntry.SHARED] = data[other + BoxEntry.SHARED]
+    return replace(certificate, data=data)
+
+
+def rejections(protocol, certificate, chance, attempts):
+    """How many damaged certificates are rejected. The others must be valid."""
+    checker, count = Checker(claim_of(protocol), certificate), 0
+    for _ in range(attempts):
+        checker.certificate = damaged(certificate, chance)
+        try:
+            checker.run()
+        except Rejected:
+            count += 1
+        else:
+            is_same = (checker.certificate.data == certificate.data).all()
+            assert is_same or is_valid(protocol, checker.certificate)
+    return count
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("case", CASES)
+def test_boxes_are_accepted_exactly_if_the_claim_is_true(case, load_spec):
+    protocol = load_spec(CASES[case]).Cluster()
+    found = objection(protocol, of_boxes(protocol))
+    assert "violates a property" in found if Truth(protocol, 1000).is_violated else not found
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("make", [of_boxes, of_states])
+@pytest.mark.parametrize("case", ["election", "echo"])
+def test_a_damaged_certificate_is_rejected_unless_it_is_still_valid(case, make, load_spec):
+    protocol = load_spec(CASES[case]).Cluster()
+    certificate = make(protocol, symmetry=case == "election")
+    assert is_valid(protocol, certificate)
+    assert rejections(protocol, certificate, random.Random(0), 60) >= 10
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", long_except([0], range(60)))
+def test_random_protocols(seed, tmp_path):
+    author = Author(seed)
+    for protocol, truth in itertools.islice(small_protocols(author, tmp_path), 4):
+        for make in (of_boxes, of_states):
+            certificate = make(protocol, symmetry=seed % 2 == 0)
+            assert bool(objection(protocol, certificate)) == truth.is_violated
+            if not truth.is_violated:
+                assert is_valid(protocol, certificate)
+                rejections(protocol, certificate, author, 25)
+
+
+@pytest.mark.parametrize("make", [of_boxes, of_states])
+def test_each_entry_is_checked_by_some_worker(make, load_spec, monkeypatch):
+    monkeypatch.setattr(checking, "ENTRIES_PER_WORKER", 1)
+    monkeypatch.setattr(checking, "CACHE_WORDS", 0)
+    protocol = load_spec(CASES["election"]).Cluster()
+    certificate = make(protocol)
+    assert not objection(protocol, certificate, workers=3)
+    assert objection(protocol, replace(certificate, entries=certificate.entries[:-1]), workers=3)
+    assert objection(protocol, replace(certificate, entries=certificate.entries[:0]))
+    assert "malformed" in objection(protocol, replace(certificate, data=certificate.data[:-1]))
+    assert "malformed" in objection(protocol, replace(certificate, messages=(-1, -1)))
+    assert "not list" in objection(
+        protocol, replace(certificate, messages=certificate.messages[:1])
+    )
+
+
+@pytest.mark.parametrize(
+    ("part", "words"),
+    [
+        (action("a", "n: Node", ["not self.asks"], []), "may disable or change `a`"),
+        (action("a", "n: Node", [], ["self.done = len(self.asks) > 0"]), "may disable or change"),
+        (action("a", "n: Node", [], ["if self.asks:", "    self.done = True"]), "or change"),
+        (action("a", "m: Ask", ["m in self.asks"], ["self.asks -= {m}"]), "or change"),
+        (safe("not self.done or len(self.asks) > 0"), "may hide a violation of `safe`"),
+        (safe("len(after.asks) < 2"), "may hide a violation"),
+        (action("a", "n: Node", [], ["for p in Node:", "    self.on[p] = True"]), "several nodes"),
+    ],
+)
+def test_the_checker_establishes_its_assumptions(part, words, load_spec):
+    certificate = of_boxes(load_spec(cluster(SWITCH, safe("True"))).Cluster())
+    protocol = load_spec(cluster(SWITCH, part)).Cluster()
+    node = protocol.ir.variable("on").keys[0]
+    assert words in objection(protocol, replace(certificate, node=node, sorts=(node,)))
+
+
+def test_a_spec_that_is_not_symmetric_is_not_renamed(load_spec):
+    spec = load_spec(cluster(SWITCH, safe("is_quorum(Set(Node), Node)"))).Cluster
+    certificate = of_boxes(spec())
+    assert not objection(spec(), certificate)
+    dictator = spec(quorums={"node": lambda size: (frozenset({0}),)})
+    assert "elements of Node apart" in objection(dictator, certificate)
+    assert "of Round apart" in objection(spec(), replace(certificate, sorts=spec.ir.sorts))
