@@ -13,7 +13,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from ionian.conformance.judges.checker import RefinementChecker
-from ionian.conformance.judges.ending import bare_majority, draw_strain
+from ionian.conformance.judges.ending import World, bare_majority, draw_strain
 from ionian.conformance.judges.violation import BrokenDuty
 from ionian.conformance.scenarios.chaos import Chaos, Recorder, Situation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
@@ -46,6 +46,7 @@ _BRIEF = 5
 _BRIEF_EVENTS = 1_000
 SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
+GUIDED = "guided runs"
 ROUTED = "runs from the explorer"
 STRAINED = "runs with lasting faults"
 _AFTER_A_ROUTE = 10
@@ -304,6 +305,27 @@ class Runs:
             )
 
         return self._followed(go, cluster.checker, cluster.play, chaos.happened)
+
+    def guided(
+        self,
+        guide: Guide,
+        nodes: int,
+        world: Callable[[Random, ScriptedCluster], World] | None = None,
+    ) -> Outcome:
+        """The run of a guide's next schedule, for programs of 0.3.0."""
+        schedule, covered = guide.draw(), Counter([GUIDED])
+        c = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
+
+        def go() -> None:
+            player, states = Player(c), []
+            for action in schedule:
+                player.play(action)
+                states.append(tuple(sorted((c.role(n), n in c.writing) for n in c.hosts)))
+            guide.learn(schedule, states)
+            if world is not None:
+                covered[UNDECIDED] += not c.recover(world(Random(len(c.moves)), c))
+
+        return self._followed(go, c.checker, c.play, covered)
 
     def featured(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run with optional features, in which large actions and single events take turns."""

@@ -7,7 +7,8 @@ asks for old messages. So messages outlive terms and restarts.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Hashable, Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
@@ -50,6 +51,17 @@ class Action(NamedTuple):
     """The number of other nodes that take part."""
     hops: int
     """How often messages travel: 1 for the requests alone, 2 with their replies, and so on."""
+
+
+class Schedule(list[Action]):
+    """The actions of a run. The seed gives the settings of a guided one."""
+
+    def __init__(self, seed: int, actions: Sequence[Action]) -> None:
+        super().__init__(actions)
+        self.seed, self.actions = seed, tuple(self)
+
+    def __hash__(self) -> int:  # type: ignore[override]  # it was a tuple in 0.3.0
+        return hash(self.actions)
 
 
 class Route(Protocol):
@@ -207,13 +219,26 @@ class Guide:
             kind: weight for kind, weight in _OPTIONAL.items() if kind in cluster.weights
         }
         self._kinds |= more or {}
+        self.visits: Counter[Hashable] = Counter()
+        self._ways: dict[Hashable, Schedule] = {}
 
-    def draw(self) -> list[Action]:
-        """The next schedule."""
+    def draw(self) -> Schedule:
+        """The next schedule. After `learn`, most continue from a rare state."""
         random = self._random
-        random.randrange(1_000_000)  # without this draw, a stored seed would name another run
+        start = Schedule(random.randrange(1_000_000), ())
+        if self._ways and random.random() < 0.7:
+            start = self._ways[
+                min(random.choices([*self._ways], k=16), key=self.visits.__getitem__)
+            ]
         weights = varied(self._kinds, random, needed=("elect", "propose"))
-        return [self._action(kind) for kind in random.choices([*self._kinds], weights, k=_LENGTH)]
+        kinds = random.choices([*self._kinds], weights, k=_LENGTH)
+        return Schedule(start.seed, [*start, *map(self._action, kinds)])
+
+    def learn(self, schedule: Schedule, states: Sequence[Hashable]) -> None:
+        """Note the state after each action of a schedule."""
+        self.visits.update({*states})
+        for count, state in enumerate(states[:_LENGTH], 1):
+            self._ways.setdefault(state, Schedule(schedule.seed, schedule[:count]))
 
     def _action(self, kind: str) -> Action:
         random, nodes = self._random, len(self._ids)
