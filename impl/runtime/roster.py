@@ -15,6 +15,7 @@ from msgspec.structs import replace
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
 LEVEL = 1
+_CONFIRMED, _FAILED = 1, 2
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
 
@@ -32,6 +33,10 @@ class Reader(Struct, frozen=True, array_like=True):
     since: int
     shapes: bytes
     """Those of its classes. Empty for a release that knows only format 1."""
+    is_binding: bool = True
+    """False unless the node has read the whole log with them."""
+    previous: bytes = b""
+    """The shapes that a rollback would return to, if there are any."""
 
 
 class Lease(Struct, frozen=True):
@@ -69,6 +74,8 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """Nodes pass these on and store them, so they also know those of a member that is down."""
     restored: int = 0
     """When the cluster began from its backup, by the clock of `life`; else 0."""
+    shapes: bytes = b""
+    """Those of the classes of this life. They enter `readers` once the node has confirmed them."""
 
     @property
     def seconds_since_restore(self) -> float:
@@ -104,6 +111,31 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         if known is not None and (known.since >= reader.since or known.shapes == reader.shapes):
             return self
         return replace(self, readers=self.readers | {node: reader})
+
+    def with_life(self, now: int, shapes: bytes) -> Roster:
+        """This roster at a start. Lives leave room for the two later values of `Reader.since`."""
+        # With the time in it, even an old copy of the folder does not repeat a life.
+        life = max(self.life + _FAILED + 1, now)
+        readers = {self.node: Reader(life, shapes, is_binding=False)} | self.readers
+        return replace(self, life=life, shapes=shapes, readers=readers)
+
+    def confirmed(self) -> Roster:
+        """This roster, once the node has read the whole log with its present classes."""
+        known = self.readers[self.node]
+        previous = known.previous
+        if self.shapes == previous:  # after a rollback, nobody wants to return
+            previous = b""
+        elif known.is_binding and self.shapes != known.shapes:
+            previous = known.shapes
+        reader = Reader(self.life + _CONFIRMED, self.shapes, previous=previous)
+        return replace(self, readers=self.readers | {self.node: reader})
+
+    def after_failure(self, needs_other_code: bool) -> Roster:
+        """This roster, when the node stops with an error."""
+        reader = replace(self.readers[self.node], since=self.life + _FAILED)
+        if needs_other_code and reader.shapes == self.shapes:
+            reader = replace(reader, is_binding=False)
+        return replace(self, readers=self.readers | {self.node: reader})
 
     def moved(self, node: int, address: str, now: int) -> Roster:
         """This roster with a move that outranks all that it knows."""
@@ -156,7 +188,10 @@ class Roster(Struct, frozen=True, omit_defaults=True):
                 moves[node] = move
         readers = dict(self.readers)
         for node, reader in other.readers.items():
-            if node != self.node and (node not in readers or reader.since > readers[node].since):
+            since = readers[node].since if node in readers else -1
+            # Release 0.4.0 passes on only the first two fields, so a node's own word wins a tie.
+            is_newer = reader.since > since or (node == other.node and reader.since == since)
+            if node != self.node and is_newer:
                 readers[node] = reader
         merged = replace(self, folders=folders, addresses=addresses, moves=moves, readers=readers)
         if other.node in other.readers:

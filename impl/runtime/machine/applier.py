@@ -14,7 +14,8 @@ from functools import partial
 from types import GeneratorType
 from typing import Any, TypeAlias
 
-from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
+from ionian.impl.runtime.machine.lookahead import Lookahead
 from ionian.impl.runtime.machine.reading import READING
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.system.present import system
@@ -40,6 +41,8 @@ class Applier:
         on_apply: Callable[[Any], object] | None = None,
     ) -> None:
         self.sessions = sessions
+        self.lookahead = Lookahead(sessions.reading.defaults)
+        sessions.reading.defaults.can_wait = True
         self.applied_bytes = 0
         self.queued_bytes = 0
         self.watch: Callable[[int, bool], None] | None = None
@@ -67,6 +70,7 @@ class Applier:
         """Queue the next committed entry, even if it is empty."""
         self._queue.append(entry)
         self.queued_bytes += len(entry)
+        self.lookahead.add(entry)
 
     def then(self, work: Callable[[], object]) -> None:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""
@@ -124,6 +128,8 @@ class Applier:
         end = self._now() + _SLICE
         for work in steps:
             if work is not None:
+                if work is PAUSE:
+                    return
                 turn = asyncio.get_running_loop().create_future()
                 self._hand_over(turn, self._spawn(turn, work.run, vital=True), vital=True)
                 return

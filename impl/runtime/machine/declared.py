@@ -133,6 +133,9 @@ class Declared:
         record = self.records.get(self._by_name.get(name, object))
         return () if record is None else record.fields
 
+    def drop(self, name: str, field: str, data: bytes) -> None:
+        """An unknown field has its writer's default. Raises Unreadable if it must not be lost."""
+
     def make(self, name: str, plain: object) -> object:
         """The value with this form. Raises Unreadable."""
         if name not in self._by_name:

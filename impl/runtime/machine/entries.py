@@ -8,6 +8,7 @@ highest bit set.
 
 from __future__ import annotations
 
+from hashlib import blake2b
 from zlib import crc32
 
 from msgspec import Raw, Struct, msgpack
@@ -21,6 +22,9 @@ _VERSIONED = b"\xc1"
 """No MessagePack begins with this byte. The version follows it in 8 bytes, and then the batch."""
 _IS_SECOND = 1 << 63
 UNSTATED = 0
+_LOWEST_ID = -(1 << 63)
+_WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
+"""How an entry of defaults begins: its version, an array of 7, and the first byte of its id."""
 
 
 class Head(Struct, array_like=True):
@@ -85,6 +89,21 @@ def decode_head(entry: bytes) -> Head:
 def without_effect(node: int) -> bytes:
     """An entry that every disk must take, and that changes no object. No node has life 0."""
     return encode_batch(Batch(node, 0, 0, 0, []), UNVERSIONED)
+
+
+def with_defaults(defaults: dict[str, bytes]) -> bytes:
+    """An entry that records defaults.
+
+    Nodes read it before they apply it, so no session may reject it, also not in release 0.4.0.
+    It has a session of its own, whose negative id follows from the content.
+    """
+    digest = int.from_bytes(blake2b(msgpack.encode(defaults), digest_size=7).digest())
+    return encode_batch(Batch(_LOWEST_ID + digest, 1, 0, 0, [], SECOND, defaults), 1, SECOND)
+
+
+def defaults_in(entry: bytes) -> dict[str, bytes] | None:
+    """The defaults that an entry records, if any."""
+    return decode_batch(entry).baseline if entry.startswith(_WITH_DEFAULTS) else None
 
 
 def name(index: int, entry: bytes) -> str:

@@ -47,3 +47,7 @@ class LongWork(Generic[T]):
         """What the work returns or raises. Without a replica, as in a test, it runs here."""
         self.run()
         return self._outcome.result()
+
+
+PAUSE = LongWork[object](lambda: None)
+"""In place of work for a thread: nothing can be applied until the node's next event."""

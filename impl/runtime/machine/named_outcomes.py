@@ -43,6 +43,11 @@ class _TooLarge(Exception):
 class _Field(Struct, frozen=True):
     name: str
     default: bytes
+    alternative: bytes
+    """A second value that does not count, until the baseline has the field; else empty.
+
+    A stored value gets the recorded default there, but one that `apply` makes gets the present one.
+    """
 
 
 class NamedForms(Forms):
@@ -72,6 +77,16 @@ class NamedForms(Forms):
         self.has_met_class = has_met_class
         self.news = self._lacking(own)
 
+    def changed_before_record(self) -> list[str]:
+        """The fields for which the baseline has an earlier default than `defaults.py` has."""
+        forms = NamedForms(self._declared, self.baseline)  # a thread may be using this object
+        return [
+            name
+            for kind in self._declared.records
+            for name, recorded in forms._own_baseline(kind).items()
+            if (self.baseline.get(name) or recorded) != recorded
+        ]
+
     def _lacking(self, own: Baseline) -> Baseline:
         return {name: data for name, data in own.items() if name not in self.baseline}
 
@@ -84,15 +99,17 @@ class NamedForms(Forms):
 
     def _own_baseline(self, kind: type) -> Baseline:
         if is_record(kind) or issubclass(kind, Struct):
-            own = self._own_defaults(kind)
+            own = self._own_defaults(kind, as_recorded=True)
         else:
             members = getattr(kind, "__members__", {}) if issubclass(kind, int) else {}
             own = {name: values.encode(int(member)) for name, member in members.items()}
         return {f"{kind.__name__}.{name}": data for name, data in own.items()}
 
-    def _own_defaults(self, kind: type) -> dict[str, bytes]:
+    def _own_defaults(self, kind: type, *, as_recorded: bool) -> dict[str, bytes]:
         budget, self._budget = self._budget, None  # what is cached must not decide a form
         defaults = _defaults(kind)
+        if as_recorded and kind in self._declared.records:
+            defaults |= self._declared.records[kind].first_defaults
         own = {
             name: self._sketch(defaults[name], _DEFAULT_ITEMS) if name in defaults else b""
             for name in sorted(compared_fields(kind))
@@ -112,9 +129,12 @@ class NamedForms(Forms):
         items = []
         for field in self._fields.get(kind) or self._fields_of(kind):
             item = getattr(record, field.name)
-            if not field.default or self._sketch(item, len(field.default)) != field.default:
-                names.append(field.name)
-                items.append(item)
+            if field.default and self._sketch(item, len(field.default)) == field.default:
+                continue
+            if field.alternative and self._sketch(item, _DEFAULT_ITEMS) == field.alternative:
+                continue
+            names.append(field.name)
+            items.append(item)
         return ["record", kind.__name__, names, self._forms(items, room // 2, depth)]
 
     def fields_at_default(self, record: object) -> list[str]:
@@ -150,10 +170,13 @@ class NamedForms(Forms):
 
     def _fields_of(self, kind: type) -> list[_Field]:
         self._meet(kind)
-        fields = [
-            _Field(name, self.baseline.get(f"{kind.__name__}.{name}", own))
-            for name, own in self._own_defaults(kind).items()
-        ]
+        present = self._own_defaults(kind, as_recorded=False)
+        fields = []
+        for name, first in self._own_defaults(kind, as_recorded=True).items():
+            key = f"{kind.__name__}.{name}"
+            is_open = key not in self.baseline and present[name] != first
+            alternative = present[name] if is_open else b""
+            fields.append(_Field(name, self.baseline.get(key, first), alternative))
         if len(self._fields) < _MOST_CLASSES:
             self._fields[kind] = fields
         return fields

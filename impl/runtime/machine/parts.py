@@ -200,7 +200,7 @@ def _read_runs(pieces: Iterator[_Piece], codec: Codec, record: str = "") -> Iter
         if piece.kind == b"(":
             yield [_filled(value, chain.from_iterable(_read_runs(pieces, codec, record)))]
         elif piece.kind == b"D" and value not in codec.declared.fields_of(record):
-            next(pieces)
+            codec.declared.drop(record, value, next(pieces).data)
         elif piece.kind == b"R":
             (fields,) = next(_read_runs(pieces, codec, value))
             yield [codec.declared.make(value, fields)]

@@ -6,7 +6,7 @@ import math
 from contextvars import ContextVar
 
 from ionian.impl.runtime.formats import FIRST, SECOND
-from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.defaults import Defaults
 from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.named_outcomes import Baseline, NamedForms
 from ionian.impl.runtime.machine.outcomes import Forms
@@ -18,10 +18,11 @@ class Reading:
     """The format and the baseline follow from the log alone, so they are equal on all nodes."""
 
     def __init__(self, machine: object) -> None:
-        declared = Declared(codec_of(machine).declared.forms, is_for_log=True)
+        self.defaults = Defaults(codec_of(machine).declared.forms)
+        declared = self.defaults.for_log.declared
         self.format = FIRST
         """It is SECOND once an earlier release could not follow any more."""
-        self.codec = Codec(declared)
+        self.codec = self.defaults.for_log
         self.observed = Observed(declared)
         self.earlier_codec = Codec(self.observed)
         """Reads what an earlier release has written."""
@@ -34,11 +35,14 @@ class Reading:
         """The last entry whose checksum may rest on a default that the baseline lacked."""
         self.restored_at = -math.inf
         """When the cluster began from a backup, by this machine's uptime. Only queries use it."""
+        self._recorded = self.defaults.recorded
+        """The defaults that `named_forms` has seen."""
 
     def begin(self, batch: Batch) -> None:
         """A batch is about to be applied."""
-        if batch.baseline:
-            self.named_forms.learn(batch.baseline)
+        if batch.baseline or self._recorded is not self.defaults.recorded:
+            self._recorded = self.defaults.recorded
+            self.named_forms.learn(batch.baseline or {})
         is_named = SECOND in (batch.forms, self.format)
         self.forms = self.named_forms if is_named else self._first_forms
 

@@ -91,8 +91,10 @@ class Record:
     def __init__(self, kind: Any) -> None:
         self.fields = dict.fromkeys(field.name for field in dataclasses.fields(kind)).keys()
         self._kind = kind
-        self._factories = fixed_defaults(kind)
-        self.defaults = {name: make() for name, make in self._factories.items()}
+        self.factories = fixed_defaults(kind)
+        self.defaults = {name: make() for name, make in self.factories.items()}
+        self.first_defaults: dict[str, object] = {}
+        """The defaults that the log has recorded, where they differ from the present ones."""
 
     def plain(self, record: object) -> dict[str, object]:
         """All fields. Raises TypeError if the object has more."""
@@ -107,12 +109,16 @@ class Record:
         return {name: getattr(record, name) for name in self.fields}
 
     def take_defaults(self, plain: dict[str, object]) -> dict[str, object]:
-        """Move the fields that have their default out of `plain`."""
+        """Move the fields that have their default, or their first default, out of `plain`."""
         taken = {}
         for name, default in self.defaults.items():
             value = plain[name]
             if value is default or (type(value) is type(default) and _is_same(value, default)):
                 taken[name] = plain.pop(name)
+            elif name in self.first_defaults:
+                first = self.first_defaults[name]
+                if type(value) is type(first) and _is_same(value, first):
+                    taken[name] = plain.pop(name)
         return taken
 
     def make(self, plain: dict[str, object]) -> object:
@@ -121,9 +127,9 @@ class Record:
             for name in plain.keys() - self.fields:
                 raise ValueError(f"the class has no field {name!a:.80}")
             for name in self.fields - plain.keys():
-                if name not in self._factories:
+                if name not in self.factories:
                     raise ValueError(f"the new field {name} needs a fixed default")
-                plain[name] = self._factories[name]()
+                plain[name] = self.factories[name]()
         record = self._kind.__new__(self._kind)
         for name in self.fields:
             object.__setattr__(record, name, plain[name])

@@ -11,10 +11,11 @@ A snapshot has the form that the first release reads until an entry with a versi
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
+from functools import partial
 from itertools import chain
 from typing import Any, Protocol
 
@@ -25,6 +26,7 @@ from ionian.impl.runtime.machine.clients import Clients, Ticket
 from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
+from ionian.impl.runtime.machine.named_outcomes import Baseline
 from ionian.impl.runtime.machine.reading import Reading
 
 MAX_KEPT_RESULT = 4096
@@ -187,6 +189,7 @@ class Sessions:
         is_skipped = bool(self._skip) and entries.name(index, self._entry) in self._skip
         self.reading.begin(batch)
         decode = (self.codec if batch.forms else self.reading.earlier_codec).decode
+        guesses = self.reading.defaults.guesses
         done = _Done([], [], [])
         results, kept, forms = done.results, done.kept, done.forms
         session.kept[batch.number] = kept
@@ -200,7 +203,10 @@ class Sessions:
             try:
                 if is_skipped:
                     raise _Skipped
-                result = self.machine.apply(decode(command))
+                value = decode(command)
+                if guesses:
+                    value = yield from self._read_again(batch, partial(decode, command))
+                result = self.machine.apply(value)
                 if type(result) is LongWork:
                     yield result
                     result = result.result()
@@ -220,6 +226,30 @@ class Sessions:
         self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
+
+    def _read_again(
+        self, batch: Batch, read: Callable[[], object]
+    ) -> Generator[LongWork[object], None, object]:
+        """A command, once the log has recorded the defaults that it needs."""
+        while True:
+            yield from self.reading.defaults.wait()
+            self.reading.begin(batch)
+            value = read()
+            if not self.reading.defaults.guesses:
+                return value
+
+    def check(self, first_index: int, unapplied: Iterable[bytes]) -> None:
+        """Raise Outdated unless this node can read these entries. This changes nothing."""
+        decode = self.reading.defaults.for_copies.decode
+        for index, entry in enumerate(unapplied, first_index):
+            if not entry or entries.name(index, entry) in self._skip:
+                continue
+            self._check_version(entries.version_in(entry), f"index {index}")
+            try:
+                for data in decode_batch(entry).commands:
+                    decode(clients.decode(data).command if data[0] == clients.MARK else data)
+            except Unreadable as error:
+                raise self._outdated(f"index {index}", error) from None
 
     def _is_new(self, ticket: Ticket, done: _Done) -> bool:
         """Whether a client's command must be applied. If not, this notes its answer."""
@@ -274,11 +304,14 @@ class Sessions:
             self.differs_again = verdict.digest != own.digest
 
     def _use(self, version: int, place: str) -> None:
+        self._check_version(version, place)
+        self.version_in_use = max(self.version_in_use, version)
+
+    def _check_version(self, version: int, place: str) -> None:
         if version > self.version:
             needs = f"{place} needs version {version} of apply"
             has = f"{type(self.machine).__name__}.apply_version is {self.version}"
             raise Outdated(f"{needs}, but {has}; start node {self._node} with the newer code")
-        self.version_in_use = max(self.version_in_use, version)
 
     def _admit(self, batch: Batch) -> _Session | None:
         session = self._sessions.get(batch.node)
@@ -340,6 +373,16 @@ class Sessions:
             raise
         self.digests = Digests(mark.origin, index, [mark.digest])
 
+    def baseline_in(self, snapshot: Iterable[bytes], index: int) -> Baseline:
+        """The baseline of a snapshot. This changes nothing, and raises Outdated like `restore`."""
+        body = iter(snapshot)
+        if next(body) != SECOND_SNAPSHOT:
+            return {}
+        try:
+            return dict(parts.join(body, self.reading.defaults.for_copies)[-1])
+        except Unreadable as error:
+            raise self._outdated(f"the snapshot at index {index}", error) from None
+
     def answer_restored(self) -> None:
         """Answer the batches that were applied within the restored snapshot."""
         session = self._sessions.get(self._node)
@@ -356,7 +399,9 @@ class Sessions:
             why = "this node caught up by a snapshot, which holds only small and plain results"
             return Failure(ResultLost(f"the command was applied, but {why}"))
         try:
-            return self.codec.decode(kept) if isinstance(kept, bytes) else kept
+            return (
+                self.reading.defaults.for_copies.decode(kept) if isinstance(kept, bytes) else kept
+            )
         except Unreadable as error:
             return Failure(ResultLost(f"the command was applied, but its result holds {error}"))
 

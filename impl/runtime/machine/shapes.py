@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine import zones
 from ionian.impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
 MAX_ANNOUNCED = 64 << 10
 """Bytes, compressed. They must fit into a greeting."""
@@ -60,14 +61,24 @@ def announced(data: bytes) -> dict[str, Shape]:
 class Foreign(Declared):
     """The classes of another member. It makes no values, but fails where that member would."""
 
-    def __init__(self, shapes: dict[str, Shape], own: dict[str, Shape]) -> None:
+    def __init__(
+        self, shapes: dict[str, Shape], own: dict[str, Shape], defaults: Defaults | None = None
+    ) -> None:
         super().__init__(())
         self._shapes = shapes
         self._own = own
+        self._defaults = defaults
 
     def fields_of(self, name: str) -> Collection[str]:
         """The fields that the member's class has."""
         return self._shapes[name].names if name in self._shapes else ()
+
+    def drop(self, name: str, field: str, data: bytes) -> None:
+        """The member would get the recorded default back, once its class has the field."""
+        if self._defaults is not None and name in self._shapes:
+            recorded = self._defaults.recorded.get(key_of(name, field), data)
+            if not self._defaults.is_same(data, recorded):
+                raise Unreadable(f"lacks {name}.{field}")
 
     def make(self, name: str, plain: Any) -> object:
         """Raise Unreadable with what the member lacks."""
@@ -102,6 +113,10 @@ class Observed(Declared):
     def fields_of(self, name: str) -> Collection[str]:
         """The fields that this node's class has."""
         return self._declared.fields_of(name)
+
+    def drop(self, name: str, field: str, data: bytes) -> None:
+        """As this node's classes do."""
+        self._declared.drop(name, field, data)
 
     def make(self, name: str, plain: object) -> object:
         """The value with this form. Raises Unreadable."""

@@ -8,7 +8,7 @@ Two forms say more than release 0.3.0 wrote, in ways that it overlooks. So membe
 workers of both releases share one encoding:
 
 - The fields that have their default come last, and the first of them has its key twice. A reader
-  whose class lacks such a field leaves it out. They are written at all since defaults may change.
+  whose class lacks such a field leaves it out, within the rules of `defaults.py`.
 - A `Flag` is the map `{class: names of members, number: other bits}`. That release reads the keys.
 """
 
@@ -180,6 +180,8 @@ class Codec:
                 del fields[key.value]
             if key.value in known or not is_default:
                 fields[key.value] = decode(item)
+            else:
+                self.declared.drop(name, key.value, bytes(item))
         return self.declared.make(name, fields)
 
 

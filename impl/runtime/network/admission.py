@@ -46,8 +46,10 @@ class Admission:
         readers = {}
         room = MAX_GREETING // 2
         for node in dict.fromkeys([self.roster.node, *self._node.members.nodes, *known]):
-            if node in known and (room := room - len(known[node].shapes)) >= 0:
-                readers[node] = known[node]
+            if reader := known.get(node):
+                room -= len(reader.shapes) + len(reader.previous)
+                if room >= 0:
+                    readers[node] = reader
         return replace(self.roster, readers=readers)
 
     def update(self, roster: Roster) -> None:

@@ -18,6 +18,7 @@
   `verdicts.py`: remembers that this node has differed. `audit.py`: compares whole states.
 - `versions.py`: admits commands of a new version of `apply`.
   `readers.py`: refuses those that a member could not read, and chooses the format.
+  `upgrade.py`: records this node's defaults, and confirms its classes.
 - `outbox.py`: the messages that leave. `inbox.py`: arriving frames that are not Raft's.
 - `recording.py`: traces.
 """

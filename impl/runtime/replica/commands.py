@@ -17,7 +17,7 @@ from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, Overloaded, R
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch
 from ionian.impl.runtime.machine.sessions import Failure
 from ionian.impl.runtime.replica.comparison import Comparison
-from ionian.impl.runtime.replica.readers import Readers
+from ionian.impl.runtime.replica.readers import Readers, Undecided
 from ionian.impl.runtime.replica.versions import Versions
 from ionian.impl.runtime.system.present import system
 
@@ -80,6 +80,8 @@ class Commands:
         self._now = system().monotonic
         self._waiting_bytes = self._proposed_bytes = self._proposed_commands = 0
         self._sweep_at = 0.0
+        self._is_undecided = False
+        """Whether it is too early to tell if all members can read the next command."""
 
     def __len__(self) -> int:
         return len(self.waiting) + self._proposed_commands
@@ -104,7 +106,8 @@ class Commands:
                 if number >= self.repeat_from:
                     propose(self._entry(number, batch))
             self.repeat_from = None
-        while self.waiting and self._has_room():
+        self._is_undecided = self._readers.awaits_defaults()
+        while self.waiting and self._has_room() and not self._is_undecided:
             batch = self._take()
             if must_fit and batch.version != UNVERSIONED:
                 batch = self._fitted(batch)
@@ -115,8 +118,7 @@ class Commands:
             try:
                 propose(self._entry(self.next_number, batch))
             except Exception:
-                self.waiting.extendleft(reversed(batch.calls))
-                self._waiting_bytes += batch.size
+                self._put_back(batch.calls)
                 raise
             self._proposed[self.next_number] = batch
             self._proposed_commands += len(batch.calls)
@@ -156,13 +158,23 @@ class Commands:
         self._waiting_bytes -= size
         return _Proposed(calls, size, version)
 
+    def _put_back(self, calls: list[_Call]) -> None:
+        self.waiting.extendleft(reversed(calls))
+        self._waiting_bytes += sum(len(call.command) for call in calls)
+
     def _fitted(self, batch: _Proposed) -> _Proposed:
-        for call in batch.calls:
+        calls = []
+        for position, call in enumerate(batch.calls):
             try:
                 call.command = self._readers.fitted(call.command)
             except NotApplied as error:
                 call.result.set_exception(error)
-        calls = [call for call in batch.calls if not call.result.done()]
+            except Undecided:
+                self._is_undecided = True
+                self._put_back(batch.calls[position:])
+                break
+            else:
+                calls.append(call)
         return _Proposed(calls, sum(len(call.command) for call in calls), batch.version)
 
     def _entry(self, number: int, batch: _Proposed) -> bytes:

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from functools import partial
+from typing import TypeVar
 
 from ionian.impl.host import RaftHost
 from ionian.impl.host.events import Compact, Event
@@ -19,11 +20,15 @@ from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter
 from ionian.impl.runtime.errors import DiskError, NoDescriptor
-from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.applier import Applier, Steps
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.machine.lookahead import Unread
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.replica.turns import Turn
 from ionian.impl.runtime.system.present import system
 from ionian.impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
+
+T = TypeVar("T")
 
 _PAUSE = 0.2
 """Seconds before the next attempt, while the process has no free descriptor."""
@@ -105,15 +110,19 @@ class SnapshotMachine:
     def restore(self, data: bytes) -> None:
         """Queue the restoring of the file with this name."""
         self._restores += 1
-        self._applier.lend(partial(self._read, data.decode()), vital=True)
-        self._applier.then(self._restored)
+        sessions = self._applier.sessions
+        unread = Unread(partial(self._read, data.decode(), sessions.baseline_in))
+        self._applier.lookahead.unread.append(unread)
+        restoring = partial(self._read, data.decode(), sessions.restore)
+        self._applier.lend(restoring, vital=True)
+        self._applier.then(partial(self._restored, unread, restoring))
 
-    def _read(self, name: str) -> None:
+    def _read(self, name: str, read: Callable[[SnapshotReader, int], T]) -> T:
         index = snapshots.index_in(name)
         assert index is not None, "the name was checked before the log took it"
         with closing(self._open(name)) as reader:
             self._interval = max(self._least, reader.size)
-            self._applier.sessions.restore(reader, index)
+            return read(reader, index)
 
     def _open(self, name: str) -> SnapshotReader:
         """The object cannot go on without this file, so its thread waits for a descriptor."""
@@ -125,7 +134,13 @@ class SnapshotMachine:
                     raise
                 time.sleep(_PAUSE)
 
-    def _restored(self) -> None:
+    def _restored(self, unread: Unread, restoring: Callable[[], None]) -> Steps:
+        reading = self._applier.sessions.reading
+        self._applier.lookahead.pass_snapshot(unread, reading.named_forms.baseline)
+        while not (yield from reading.defaults.wait()):
+            again = LongWork(restoring)
+            yield again
+            again.result()
         self._restores -= 1
         self._hooks.restored()
         self._applier.announce(self._applier.applied_index, is_restored=True)

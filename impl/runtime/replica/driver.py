@@ -47,12 +47,13 @@ from ionian.impl.runtime.replica.losses import Losses
 from ionian.impl.runtime.replica.obstacles import obstacles
 from ionian.impl.runtime.replica.outbox import Outbox
 from ionian.impl.runtime.replica.readers import Readers
-from ionian.impl.runtime.replica.reads import Kind, Reads
+from ionian.impl.runtime.replica.reads import Reads
 from ionian.impl.runtime.replica.recording import Recording
 from ionian.impl.runtime.replica.requests import Requests
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from ionian.impl.runtime.replica.transfers import Transfers
 from ionian.impl.runtime.replica.turns import Turn, Turns
+from ionian.impl.runtime.replica.upgrade import Upgrade
 from ionian.impl.runtime.replica.verdicts import remove_verdict, write_verdict
 from ionian.impl.runtime.replica.versions import Versions
 from ionian.impl.runtime.roster import Roster
@@ -93,7 +94,7 @@ class Driver:
         self._opened = opened
         self._loop = asyncio.get_running_loop()
         self._is_awake = False
-        self._has_trouble = False
+        self._has_trouble = self._has_greeted = False
         self._leader: int | None = None
         self._term = 0
         self._stored_at_start = log.storage.last_index()
@@ -101,6 +102,9 @@ class Driver:
         sessions = Sessions(machine, self.id, roster.life, self._answer, verdict, settings.skip)
         sessions.reading.restored_at = system().uptime() - roster.seconds_since_restore
         self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
+        self._defaults = sessions.reading.defaults
+        self._is_opened = asyncio.Event()
+        """Set once the snapshot is restored, or needs a default that only the peers can decide."""
         self._prepare_host(roster)
         self._prepare_network(roster, describe)
         self._prepare_calls(roster)
@@ -172,7 +176,18 @@ class Driver:
             self._repeat_reads,
         )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
-        readers = Readers(node, self.admission, sessions.reading)
+        readers = self._readers = Readers(
+            node, self.admission, sessions.reading, self.hearing.problem, election_timeout
+        )
+        self.upgrade = Upgrade(
+            self.host,
+            self.applier,
+            self.admission,
+            self.hearing,
+            readers,
+            self.tasks,
+            self._propose,
+        )
         self.commands = Commands(
             self.comparison, self.versions, readers, self.id, roster.life, *limits
         )
@@ -194,9 +209,12 @@ class Driver:
     async def start(self) -> None:
         """Restore the snapshot, greet the peers, and start the clock."""
         self.wake()
-        await self.reads.add(lambda _: None, math.inf, Kind.AT_ONCE)
+        self.applier.then(self._is_opened.set)
+        await self._is_opened.wait()
+        self.check_running()
         addresses = self.settings.dialing.addresses
         if addresses:
+            self._has_greeted = True
             await self.peers.start(self.settings.listen or addresses[self.id], addresses)
         self.check_running()
         if self.node.voters.nodes == (self.id,):  # there is no other leader to wait for
@@ -210,9 +228,12 @@ class Driver:
             return
         self.error = error
         self.ending = self._loop.create_task(self._release())
+        self._is_opened.set()
         if error is None:
             self._outbox.flush()
         else:
+            if self._has_greeted:
+                self.upgrade.fail(error)
             self._outbox.stop_timer()
             unexpected = None if isinstance(error, ReplicaError) else error
             logger.critical("node %d stops: %s", self.id, described(error), exc_info=unexpected)
@@ -276,6 +297,7 @@ class Driver:
                     self._beat()
                 self._happen(events.Tick(self.id))
             self._losses.tick()
+            self.upgrade.tick()
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
@@ -358,7 +380,7 @@ class Driver:
             self._inbox.receive(peer, frame)
 
     def _deliver(self, message: Message) -> None:
-        is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED
+        is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED and not self._defaults.is_waiting
         has_entries = type(message) is AppendEntries and message.entries.terms
         if is_behind and (has_entries or type(message) is Proposal):
             return
@@ -388,6 +410,7 @@ class Driver:
 
     def _meet(self, roster: Roster) -> None:
         self.comparison.meet(roster)
+        self._readers.meet()
         self.wake()
 
     def _connected(self, peer: int) -> None:
@@ -448,6 +471,10 @@ class Driver:
                 self._pass_calls()
             else:
                 self.applier.run()
+            if self._defaults.is_waiting:
+                self._is_opened.set()
+            if self.upgrade.is_busy or self._defaults.is_waiting:
+                self.upgrade.proceed()
             self._compare()
             if has_waited:
                 self._outbox.release(is_urgent=bool(self.commands.held or self.reads.held))

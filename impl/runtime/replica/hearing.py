@@ -40,6 +40,12 @@ class Hearing:
         is_silent = self._unanswered[peer] > _SILENT and peer not in self.fresh
         return self._peers.problem(peer) or ("it does not answer heartbeats" if is_silent else "")
 
+    def leader_commit(self) -> int | None:
+        """The commit index that the leader has last sent; None if there is none."""
+        leader = self._node.leader or 0
+        message = self.fresh.get(leader) or self._last.get(leader)
+        return message.leader_commit if type(message) is AppendEntries else None
+
     def beat(self) -> None:
         """Take messages again, and count the silence of followers."""
         for peer in dict.fromkeys([*self._peers.sending_long(), *self.proposing]):

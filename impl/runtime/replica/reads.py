@@ -37,7 +37,6 @@ class Kind(Enum):
     """Linearizable, and then again after each change, until the answer is true."""
     STALE = auto()
     """As soon as the node has applied all that it had stored at its start."""
-    AT_ONCE = auto()
 
 
 @dataclass(slots=True)

@@ -8,9 +8,10 @@ from pathlib import Path
 
 from ionian.impl.raft.members import without_members
 from ionian.impl.runtime.disk import snapshots
-from ionian.impl.runtime.disk.log import NAME
+from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import DiskError
 from ionian.impl.runtime.machine import claims
+from ionian.impl.runtime.machine.entries import defaults_in
 from ionian.impl.runtime.machine.reading import READING
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
 from ionian.impl.runtime.replica.backups import Draft, backup_path
@@ -43,14 +44,30 @@ def salvage(
         verdict = standing_verdict(log)
         sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
         opened.callback(READING.reset, READING.set(sessions.reading))
-        snapshot = storage.snapshot()
-        if snapshot is not None:
-            parts = snapshots.parts_in(log.folder, snapshot.state.decode())
-            sessions.restore(parts, snapshot.last_index)
         entries = storage.entries(storage.first_index(), storage.last_index())
+        _restore(sessions, log, entries.commands)
         for entry in map(without_members, entries.commands):
             for _ in sessions.apply_entry(entry):
                 pass
             if verdict is not None and sessions.differs_again:
                 raise repeated(log.roster.node, verdict)
         Draft(sessions, target, opened).finish()
+
+
+def _restore(sessions: Sessions, log: Log, entries: list[bytes]) -> None:
+    """Restore the snapshot, if there is one, with the defaults that the whole folder records."""
+    defaults = sessions.reading.defaults
+    snapshot = log.storage.snapshot()
+
+    def read() -> None:
+        if snapshot is not None:
+            parts = snapshots.parts_in(log.folder, snapshot.state.decode())
+            sessions.restore(parts, snapshot.last_index)
+
+    read()
+    defaults.learn(sessions.reading.named_forms.baseline)
+    for records in filter(None, map(defaults_in, entries)):
+        defaults.learn(records)
+    if defaults.guesses:
+        defaults.guesses.clear()
+        read()

@@ -65,6 +65,8 @@ class ClientPort:
         driver = self._driver
         if driver.ending is not None:
             return f"node {driver.id} is closed"
+        if driver.reaches_leader() and driver.upgrade.lacks_defaults():
+            return f"node {driver.id} has not yet read its defaults from the log"
         is_useful = driver.reaches_leader() and driver.comparison.tally.dispute is None
         return driver.trouble() or ("" if is_useful else driver.obstacle())
 
@@ -108,7 +110,7 @@ class _Guest:
         self._driver = driver
         self._connection = connection
         self._trouble = trouble
-        self._codec = values.codec_of(driver.applier.sessions.machine)
+        self._codec = driver.applier.sessions.reading.defaults.for_clients
         self._calls: dict[int, asyncio.Future[Any]] = {}
         self._sizes: dict[int, int] = {}
         """Of the answers to reads that are computed, and not sent yet."""

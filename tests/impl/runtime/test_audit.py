@@ -40,6 +40,7 @@ async def stops(virtual, n):
 async def outvote_third(virtual, bad, snapshots):
     await virtual.found()
     await restart(virtual, bad, 1, 2)
+    await virtual[1].transfer_leadership(1)  # an election would leave node 3 an entry behind
     await asyncio.gather(stops(virtual, 3), virtual[1].submit("a"))
     for n in snapshots:
         await virtual[n].snapshot()

@@ -6,6 +6,7 @@ import pytest
 
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.client.link import Link
+from ionian.impl.runtime.machine.defaults import Defaults, _Classes
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from ionian.impl.runtime.machine.reading import Reading
 from ionian.impl.runtime.machine.values import Codec
@@ -15,6 +16,8 @@ from ionian.impl.runtime.objects.lines import Line
 from ionian.impl.runtime.objects.store import Objects
 from ionian.impl.runtime.replica.commands import Commands
 from ionian.impl.runtime.replica.comparison import Comparison
+from ionian.impl.runtime.replica.readers import Readers
+from ionian.impl.runtime.replica.upgrade import Upgrade
 from ionian.impl.runtime.testing.real_run import Outcome
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
 from tests.impl.runtime.test_planted import plant
@@ -29,8 +32,28 @@ UNDONE = {
         "classes, node . has stopped: .* differs",
     ),
     "each node goes by its own defaults": (
-        (NamedForms.learn, "news | self.baseline", "{}"),
+        (NamedForms._fields_of, "self.baseline.get(key, first)", "present[name]"),
         "classes, node . has stopped: .* differs",
+    ),
+    "a missing field gets the present default": (
+        (_Classes._fill, "self._default(key, own)", "own"),
+        r"defaults, (the \w+ of account \d+ was|node . has stopped: .* differs)",
+    ),
+    "any default may be dropped": (
+        (Defaults.is_same, "if one != other", "if False"),
+        r"defaults, (the \w+ of account \d+ was|node . has stopped: .* differs)",
+    ),
+    "classes bind before they have read the log": (
+        (
+            Readers._check,
+            "if refusal:",
+            "if refusal := _refusal(node, member.unconfirmed, command):",
+        ),
+        "canary, a caller got",
+    ),
+    "defaults are recorded before the log is read": (
+        (Upgrade.proceed, "self._checked_index >= index", "True"),
+        "canary, .* the default of a release that cannot start",
     ),
     "equal states excuse nothing": (
         (Comparison._is_audited, "if not peers", "if True"),

@@ -19,10 +19,13 @@ from ionian.impl.runtime.testing.virtual.loop import Stuck
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
 from ionian.impl.runtime.testing.virtual.objects.judge import Judge
 from ionian.impl.runtime.testing.virtual.objects.shop import Shop, order_class
+from ionian.impl.runtime.testing.virtual.objects.upgrades import Rollout
 from ionian.impl.runtime.testing.virtual.objects.workers import Place, Workers
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
-OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "crowd")
+_OF_UPGRADES = ("defaults", "canary")
+OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "crowd", *_OF_UPGRADES)
+_NEED_THREE = ("lag", "canary")
 _SECONDS = 3.0
 """Of a claim."""
 _LONGEST = 200.0
@@ -31,14 +34,16 @@ _BACKUP = "/backups/backup"
 
 def play(seed: int, nodes: int, faults: Collection[str], outcome: Outcome) -> None:
     """Add an episode to a run, if its faults allow one. Consecutive seeds take them in turn."""
-    kinds = [kind for kind in OF_OBJECTS if kind in faults and (kind != "lag" or nodes >= 3)]
+    possible = [kind for kind in OF_OBJECTS if nodes >= 3 or kind not in _NEED_THREE]
+    kinds = [kind for kind in possible if kind in faults]
     if not kinds:
         return
     kind = kinds[seed % len(kinds)]
     world = World(seed)
     world.tell(f"a new cluster with objects; during {kind}")
+    episode = Rollout if kind in _OF_UPGRADES else _Episode
     try:
-        world.loop.run(_Episode(world, kind, nodes, Random(f"objects of {seed}")).play())
+        world.loop.run(episode(world, kind, nodes, Random(f"objects of {seed}")).play())
     except Stuck as error:
         world.find(f"the event loop is stuck: {error}")
     outcome.faults[kind] += 1

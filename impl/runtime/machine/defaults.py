@@ -1,0 +1,198 @@
+"""The recorded defaults: what a field means in a stored value that lacks it.
+
+A node fills in a field that its class has gained, and drops one that its class lacks. If it used
+its own default for that, its state would depend on which release took its last snapshot. So the
+log records one default for each field. A node fills in only that value, and drops only that value.
+
+The first committed record of a field counts, also for all earlier entries. A node that needs an
+unrecorded default therefore guesses it, pauses until the log has decided, and reads the value
+again if the guess was wrong. `replica/upgrade.py` proposes the records.
+
+They travel in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterable, Mapping
+from contextlib import suppress
+from functools import partial
+from hashlib import blake2b
+from typing import Any, NamedTuple, TypeAlias
+
+from ionian.impl.runtime.errors import Outdated, Unreadable
+from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
+from ionian.impl.runtime.machine.values import Codec
+
+MAX_DEFAULT = 1 << 20
+_SUFFIX = "="
+"""It distinguishes a recorded default from the other keys of the baseline."""
+
+Encoded: TypeAlias = dict[str, bytes]
+"""Encoded defaults, by `key_of`."""
+
+
+def key_of(name: str, field: str) -> str:
+    """The key of a class's field."""
+    return f"{name}.{field}{_SUFFIX}"
+
+
+class Defaults:
+    """What one node knows of the recorded defaults, and the codecs that apply them."""
+
+    def __init__(self, types: Iterable[type]) -> None:
+        self.recorded: Encoded = {}
+        """From committed entries, applied or not. Threads read it, so it is only ever replaced."""
+        self.guesses: Encoded = {}
+        """What the value that was just read has needed, and `recorded` lacked."""
+        self.filled: set[str] = set()
+        """The keys of all fields that a value has lacked."""
+        self.is_waiting = False
+        self.can_wait = False
+        """False without a cluster that could decide, as in `salvage`."""
+        self._assumed: Encoded = {}
+        """Guesses that the state depends on, because they could not be recorded."""
+        self.for_log = _Classes(types, self, self.guesses, is_for_log=True).codec
+        self.for_copies = _Classes(types, self, None, is_for_log=True).codec
+        """For values that do not enter the state, and so need not wait."""
+        self.for_clients = _Classes(types, self, None, is_for_log=False).codec
+        self.own = _own_defaults(self.for_log)
+
+    def learn(self, baseline: Mapping[str, bytes]) -> None:
+        """Take the records of an entry or a snapshot, in the order of the log."""
+        found = {key: data for key, data in baseline.items() if key.endswith(_SUFFIX)}
+        if found.keys() <= self.recorded.keys():
+            return
+        self.recorded = found | self.recorded
+        for key, data in self._assumed.items():
+            if not self.is_same(data, self.recorded.get(key, data)):
+                used = f"this node has used its own default of {key.removesuffix(_SUFFIX)}"
+                raise Outdated(f"{used}, but the cluster has recorded another; start it again")
+        for kind in self.for_log.declared.records:
+            changed = self._changed(kind)
+            for codec in (self.for_log, self.for_copies, self.for_clients):
+                codec.declared.records[kind].first_defaults = changed
+
+    def _changed(self, kind: type) -> dict[str, object]:
+        changed = {}
+        for field in self.for_log.declared.records[kind].defaults:
+            key = key_of(kind.__name__, field)
+            if key in self.recorded and self.recorded[key] != self.own.get(key):
+                with suppress(Unreadable):  # that matters only once a value lacks the field
+                    changed[field] = self.for_copies.decode(self.recorded[key])
+        return changed
+
+    def unrecorded(self) -> Encoded:
+        """What this node would like the log to record."""
+        wanted = self.own | self._assumed | (self.guesses if self.is_waiting else {})
+        return {key: data for key, data in wanted.items() if key not in self.recorded}
+
+    def decided(self, key: str) -> bytes | None:
+        """The default that the state must use, if there is one yet."""
+        return self.recorded.get(key) or self._assumed.get(key)
+
+    def assume(self) -> None:
+        """Continue with the guesses. `learn` stops the node if one of them turns out wrong."""
+        self._assumed |= {key: data for key, data in self.guesses.items() if not self.decided(key)}
+
+    def wait(self) -> Generator[LongWork[Any], None, bool]:
+        """Pause until all guesses are decided. Returns whether they were right."""
+        if not self.can_wait:
+            self.assume()
+        while not all(map(self.decided, self.guesses)):
+            self.is_waiting = True
+            yield PAUSE
+        self.is_waiting = False
+        is_right = all(self.decided(key) == data for key, data in self.guesses.items())
+        self.guesses.clear()
+        return is_right
+
+    def is_same(self, one: bytes, other: bytes) -> bool:
+        """Whether two encoded values are equal, even if different releases wrote them."""
+        return _Hasher(self.recorded, ()).is_same(one, other) if one != other else True
+
+
+def _own_defaults(codec: Codec) -> Encoded:
+    own = {}
+    for kind, record in codec.declared.records.items():
+        for field, default in record.defaults.items():
+            with suppress(TypeError, ValueError):  # the program may never need this default
+                own[key_of(kind.__name__, field)] = codec.encode(default)
+    return {key: data for key, data in own.items() if len(data) <= MAX_DEFAULT}
+
+
+class _Classes(Declared):
+    """The declared classes, with the recorded defaults. It notes in `guesses` what those lack."""
+
+    def __init__(
+        self, types: Iterable[type], defaults: Defaults, guesses: Encoded | None, is_for_log: bool
+    ) -> None:
+        super().__init__(types, is_for_log=is_for_log)
+        self.codec = Codec(self)
+        self._defaults = defaults
+        self._guesses = guesses
+        for kind, record in self.records.items():
+            for field in record.factories:
+                record.factories[field] = partial(self._fill, key_of(kind.__name__, field), field)
+
+    def _default(self, key: str, guess: bytes) -> bytes:
+        if decided := self._defaults.decided(key):
+            return decided
+        return guess if self._guesses is None else self._guesses.setdefault(key, guess)
+
+    def _fill(self, key: str, field: str) -> object:
+        own = self._defaults.own.get(key)
+        if own is None:
+            allowed = f"a plain or declared type and at most {MAX_DEFAULT} bytes"
+            raise ValueError(f"the default of the new field {field} needs {allowed}")
+        self._defaults.filled.add(key)
+        return self.codec.decode(self._default(key, own))
+
+    def drop(self, name: str, field: str, data: bytes) -> None:
+        if not self._defaults.is_same(data, self._default(key_of(name, field), data)):
+            lost = f"the class has no field {field!a:.80}, and its value is not the first default"
+            raise Unreadable(f"a {name!s:.80} that cannot be made here ({lost})")
+
+
+class _Hashed(NamedTuple):
+    digest: bytes
+
+
+class _Hasher(Declared):
+    """Reads values without their classes. The order of fields and of sets does not count."""
+
+    def __init__(self, recorded: Encoded, within: tuple[str, ...]) -> None:
+        super().__init__(())
+        self._recorded = recorded
+        self._within = within
+        """The defaults that are being hashed. One may contain a value of its own class."""
+        self._decode = Codec(self).decode
+
+    def is_same(self, one: bytes, other: bytes) -> bool:
+        return _hash(self._decode(one)) == _hash(self._decode(other))
+
+    def make(self, name: str, plain: object) -> object:
+        if type(plain) is Bits:
+            plain = [sorted(plain.names), plain.rest]
+        elif type(plain) is dict:
+            fields = {field: _hash(item) for field, item in plain.items()}
+            plain = {pair for pair in fields.items() if pair[1] != self._default(name, pair[0])}
+        return _Hashed(_hash([name, plain]))
+
+    def _default(self, name: str, field: str) -> bytes | None:
+        key = key_of(name, field)
+        if key not in self._recorded or key in self._within:
+            return None
+        return _hash(_Hasher(self._recorded, (*self._within, key))._decode(self._recorded[key]))
+
+
+def _hash(value: Any) -> bytes:
+    kind = type(value)
+    if kind in values.SCALARS:
+        items = [values.encode(value)]
+    else:
+        items = list(map(_hash, value.items() if kind is dict else value))
+        if kind is set or kind is frozenset:
+            items.sort()
+    return blake2b(b"".join([kind.__name__.encode(), b":", *items]), digest_size=16).digest()
