@@ -20,6 +20,7 @@ from ionian.model_check.histories.first_value import (
     modest_first,
 )
 from ionian.model_check.histories.history import History, Operation, Value
+from ionian.model_check.histories.keys import doubts_about_missing_keys
 from ionian.model_check.histories.models import REFUSED, Model
 from ionian.model_check.histories.search import Stuck, Timeout
 from ionian.model_check.histories.timeouts import decide
@@ -161,6 +162,7 @@ def decide_history(
     except KeyboardInterrupt:
         stopped = INTERRUPTED
     caveats = caveats_of_reading(history.skipped, history.cut_off_line, history.is_renumbered)
+    caveats += doubts_about_missing_keys(history.operations, model.read)
     if refutation is not None or stopped:
         # Doubts say that too much was allowed. That cannot have caused a violation.
         caveats += [doubt for doubt in history.doubts if doubt.effect == "note"]

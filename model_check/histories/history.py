@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
 from ionian.model_check.shared.inputs.file import Skipped
+from ionian.model_check.shared.words import printable
 from ionian.model_check.shared.words.caveats import Caveat
 
 Value: TypeAlias = "str | int | float | None"
@@ -92,7 +92,5 @@ class History:
 
 
 def shown(value: Value, longest: int = 60) -> str:
-    """A value as JSON in printable ASCII. The middle of a long value is left out."""
-    text = json.dumps(value)
-    half = longest // 2
-    return text if len(text) <= longest else f"{text[:half]}...{text[-half:]}"
+    """A value as printable JSON. The middle of a long value is left out."""
+    return printable.as_json(value, longest, head=longest // 2, tail=longest // 2)

@@ -13,10 +13,11 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ionian.model_check.histories.history import Operation
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
 from ionian.model_check.shared.inputs.surroundings import ENCLOSING, WORD
 from ionian.model_check.shared.words.caveats import Caveat
-from ionian.model_check.shared.words.wording import abridged, listed
+from ionian.model_check.shared.words.wording import abridged, listed, number
 
 NO_KEY = "none"
 """As the name of the key's field: the history has one object."""
@@ -179,6 +180,28 @@ class KeyField:
             return quoted(name)
         example = min(self._others[name].values)[1:-1]
         return f"{quoted(name)} of the prefix (such as {quoted(example)})"
+
+
+def doubts_about_missing_keys(operations: Sequence[Operation], read: str) -> list[Caveat]:
+    """The caveat for a history in which only some operations have a key.
+
+    The others form an object of their own, so a write among them is compared with no keyed read.
+    That may be intended: Go's `omitempty` leaves out the key 0.
+    `read` is the model's function without an effect.
+    """
+    keyless = [
+        o
+        for o in operations
+        if not o.key and (o.outcome == "ok" or (o.outcome == "unknown" and o.function != read))
+    ]
+    if not keyless or not any(o.key for o in operations):
+        return []
+    missing = [o for o in keyless if o.key is None]
+    # Go writes an empty string for a field that nobody has set, but it may also be a real key.
+    found, how = (missing, "without a key") if missing else (keyless, "with an empty key")
+    place = f"{number(len(found))} of {number(len(operations))}, first in line {found[0].line}"
+    what = f"the operations {how} ({place}) use an object of their own"
+    return [Caveat("assumed", what, fix="if not, give every operation its key")]
 
 
 def _is_named(name: str, names: re.Pattern[str]) -> bool:

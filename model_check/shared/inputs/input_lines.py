@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from ionian.model_check.shared.words import printable
 from ionian.spec.language import IonianError
 
 LONGEST_LINE = 1 << 20
@@ -54,8 +55,7 @@ def at_its_place(path: Path) -> Iterator[str]:
 
 def quoted(value: object) -> str:
     """A value as the file shows it, shortened if it is long."""
-    text = json.dumps(value)
-    return text if len(text) <= 40 else text[:37] + "..."
+    return printable.as_json(value, 40, head=37)
 
 
 def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

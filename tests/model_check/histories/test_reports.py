@@ -1,0 +1,52 @@
+"""The report names operations without a key, and shows values in their own script."""
+
+import json
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ionian.model_check.histories.history import shown
+from tests.model_check.histories.commands import linearize, op
+
+
+@pytest.mark.parametrize(
+    ("second", "read", "verdict", "said"),
+    [
+        ({}, 1, "linearizable", "without a key (1 of 3, first in line 2)"),
+        ({"key": None, "outcome": "unknown"}, 1, "linearizable", "without a key"),
+        ({}, 2, "not_linearizable", "without a key"),
+        ({"key": ""}, 1, "linearizable", "with an empty key"),
+        ({"outcome": "fail"}, 1, "linearizable", ""),
+        ({"key": 0}, 1, "linearizable", ""),
+    ],
+)
+def test_a_write_that_lacks_its_key_is_named(tmp_path, second, read, verdict, said):
+    lines = [
+        op(1, "write", [1], 1, key="x"),
+        op(1, "write", [2], 3, **second),
+        op(2, "read", [], 5, key="x", result=read),
+    ]
+    answer = linearize(tmp_path, lines)
+    assert (answer.result["verdict"], len(answer.result["caveats"])) == (verdict, bool(said))
+    assert said in answer.said
+
+
+def test_values_keep_their_script_and_control_characters_are_escaped(tmp_path):
+    lines = [
+        op("客户", "write", ["Здравствуйте"], 1, key="κλειδί"),
+        op(2, "read", [], 3, key="κλειδί", result="\x1b[2J\x7f\x9b\u202e\ud800"),
+    ]
+    said = linearize(tmp_path, lines).said
+    assert 'the value of key "κλειδί" is "Здравствуйте"' in said
+    assert 'client "客户"' in said
+    assert r'"\u001b[2J\u007f\u009b\u202e\ud800"' in said
+    assert shown("می\u200cشود a\u200c") == '"می\u200cشود a\\u200c"'
+
+
+@given(st.text('ж"\\u0\n\x00\x9b\U000e0001', min_size=10, max_size=60))
+def test_a_long_value_is_never_cut_within_an_escape(value):
+    text = shown(value, 20)
+    head, _, tail = json.loads(text).partition("...")
+    assert (text.isprintable(), value.startswith(head), value.endswith(tail)) == (True, True, True)
+    assert len(text) <= 23
