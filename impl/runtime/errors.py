@@ -49,6 +49,10 @@ class NoDescriptor(DiskError):
     """The process has no free file descriptor at the moment. Nothing was written."""
 
 
+class NoSpace(DiskError):
+    """The disk has no room for a file that the node can do without. That file is discarded."""
+
+
 class DamagedFile(DiskError):
     """A file is missing, or is not what was written."""
 

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
+import os
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, TypeVar
 
 import click
+from click.core import ParameterSource
 
 from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.model_check.shared.process.extras import install_command
@@ -50,6 +52,14 @@ def _switch(name: str, meaning: str) -> Callable[[F], F]:
 
 def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
     return _flag(name, meaning, type=click.IntRange(least, most), metavar="N")
+
+
+def _overridden(context: click.Context) -> Iterator[str]:
+    """A warning for each variable whose flag is given, too."""
+    for option in context.command.params:
+        source = context.get_parameter_source(str(option.name))
+        if source is ParameterSource.COMMANDLINE and option.resolve_envvar_value(context):
+            yield f"{option.opts[0]} overrides the variable {option.envvar}, which has no effect"
 
 
 @click.command()
@@ -105,14 +115,18 @@ def serve(*, local: int | None, **options: Any) -> int:
         raise IonianError(f"ionian serve cannot start: {NO_FOLDERS}")
     try:
         from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
-        from ionian.serve.start import flags, process  # noqa: PLC0415  # an extra
+        from ionian.serve.start import flags, process, variables  # noqa: PLC0415  # an extra
         from ionian.serve.start import local as several  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
         if str(error.name).partition(".")[0] not in _EXTRA:
             raise
         raise IonianError(f"ionian serve needs {error.name}: {install_command('serve')}") from None
     given = flags.Flags(**{name: value for name, value in options.items() if value is not None})
+    context = click.get_current_context()
+    supported = [str(option.envvar) for option in context.command.params]
     try:
+        for warning in (*variables.check(os.environ, supported), *_overridden(context)):
+            click.echo(f"warning: {warning}", err=True)
         if local is not None:
             several.run(several.configure_all(given, local), click.echo)
             return 0

@@ -9,6 +9,7 @@ The rules:
 3. The log names a snapshot only when its file is durable. An old snapshot is deleted only when the
    durable log names a later one.
 4. After a failed or short write, or a failed sync, nothing is written or synced again.
+   The exception is a requested snapshot that finds no room. Nothing rests on it, so it is deleted.
 5. A start changes nothing until it has read and checked everything.
 
 The commit index is not stored, so it cannot be ahead of the log. Compaction writes a new log in

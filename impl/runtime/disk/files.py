@@ -11,13 +11,15 @@ from pathlib import Path
 from threading import get_ident
 from typing import ParamSpec, TypeVar
 
-from ionian.impl.runtime.errors import DamagedFile, DiskError, NoDescriptor
+from ionian.impl.runtime.errors import DamagedFile, DiskError, NoDescriptor, NoSpace
 from ionian.impl.runtime.system.present import system
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 UNFINISHED = ".ionian-unfinished"
+_OUT_OF_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+_LEAST_MARGIN, _LARGEST_MARGIN = 128 << 10, 8 << 20
 
 
 def _error(text: str, cause: OSError) -> DiskError:
@@ -110,26 +112,28 @@ class File:
         self._present_name = f"{name}.{folder.system.token(4)}{UNFINISHED}" if new else name
         flags = os.O_WRONLY | (os.O_CREAT | os.O_EXCL if new else 0)
         opening = partial(self._calls.open, folder.descriptor, self._present_name, flags)
-        self._descriptor = folder.attempt(f"open {name}", opening)
+        self._descriptor = self._attempt("open", opening)
+
+    def _attempt(self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+        return self._folder.attempt(f"{verb} {self._name}", call, *args, **kwargs)
 
     def write(self, data: bytes, offset: int) -> None:
         """Write all of the data."""
-        write = self._calls.write
-        self._folder.attempt(f"write {self._name}", write, self._descriptor, data, offset)
+        self._attempt("write", self._calls.write, self._descriptor, data, offset)
 
     def truncate(self, size: int) -> None:
         """Cut the end off."""
-        self._folder.attempt(f"truncate {self._name}", self._calls.truncate, self._descriptor, size)
+        self._attempt("truncate", self._calls.truncate, self._descriptor, size)
 
     def sync(self) -> None:
         """Make the content durable."""
-        self._folder.attempt(f"sync {self._name}", self._calls.sync, self._descriptor)
+        self._attempt("sync", self._calls.sync, self._descriptor)
 
     def publish(self) -> None:
         """Make a new file durable under its name. A crash leaves all of it, or the old file."""
         self.sync()
         names = (self._folder.descriptor, self._present_name, self._name)
-        self._folder.attempt(f"rename {self._name}", self._calls.rename, *names)
+        self._attempt("rename", self._calls.rename, *names)
         self._present_name = self._name
         self._folder.sync()
 
@@ -139,6 +143,38 @@ class File:
             self._calls.close(self._descriptor)
             if self._present_name != self._name:
                 self._calls.remove(self._folder.descriptor, self._present_name)
+
+
+class OptionalFile(File):
+    """A new file that the node can do without. If it raises NoSpace, the folder stays usable.
+
+    It never takes the last of the disk, because the log's next write would then stop the node.
+    """
+
+    def __init__(self, folder: Folder, name: str) -> None:
+        free = folder.calls.free_bytes(folder.descriptor)
+        self._margin = min(max(free / 4, _LEAST_MARGIN), _LARGEST_MARGIN)
+        super().__init__(folder, name, new=True)
+
+    def write(self, data: bytes, offset: int) -> None:
+        """Write all of the data."""
+        if self._calls.free_bytes(self._folder.descriptor) < len(data) + self._margin:
+            raise self._no_space(errno.ENOSPC)
+        super().write(data, offset)
+
+    def _attempt(self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+        def guarded() -> T:
+            try:
+                return call(*args, **kwargs)
+            except OSError as error:
+                if error.errno in _OUT_OF_SPACE:
+                    raise self._no_space(error.errno) from error
+                raise
+
+        return super()._attempt(verb, guarded)
+
+    def _no_space(self, code: int) -> NoSpace:
+        return NoSpace(f"{self._folder.path}: cannot write {self._name}: {os.strerror(code)}")
 
 
 class Source:

@@ -12,7 +12,7 @@ from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 from ionian.impl.runtime.disk import records
-from ionian.impl.runtime.disk.files import File, Folder, Source
+from ionian.impl.runtime.disk.files import File, Folder, OptionalFile, Source
 from ionian.impl.runtime.errors import DamagedFile, NoDescriptor
 from ionian.impl.runtime.formats import FIRST, SECOND, SECOND_SNAPSHOT
 from ionian.impl.runtime.system.present import system
@@ -48,8 +48,10 @@ def remove_before(folder: Folder, index: int) -> None:
 class SnapshotWriter:
     """Writes a file part by part. Without `finish`, `close` leaves nothing."""
 
-    def __init__(self, folder: Folder, name: str, label: str = "") -> None:
-        self._file = File(folder, name, new=True)
+    def __init__(
+        self, folder: Folder, name: str, label: str = "", is_optional: bool = False
+    ) -> None:
+        self._file = OptionalFile(folder, name) if is_optional else File(folder, name, new=True)
         self._salt = folder.system.random.getrandbits(32)
         self._version = FIRST
         self._label = records.record((label or name).encode(), self._salt, records.PREAMBLE_SIZE)
@@ -111,9 +113,11 @@ class SnapshotReader:
         self._source.close()
 
 
-def writer_in(folder: Folder, name: str, opened: ExitStack, label: str = "") -> SnapshotWriter:
+def writer_in(
+    folder: Folder, name: str, opened: ExitStack, label: str = "", *, is_optional: bool = False
+) -> SnapshotWriter:
     """Begin a file, which `opened` closes."""
-    return opened.enter_context(closing(SnapshotWriter(folder, name, label)))
+    return opened.enter_context(closing(SnapshotWriter(folder, name, label, is_optional)))
 
 
 def reader_in(folder: Folder, name: str) -> SnapshotReader:

@@ -12,11 +12,18 @@ from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import EnumType
-from functools import cached_property
-from inspect import get_annotations
+from functools import cached_property, partial
 from types import CodeType, FunctionType
 from typing import Any, get_origin, get_type_hints
 from uuid import UUID
+
+if sys.version_info >= (3, 14):
+    import annotationlib
+
+    # Annotations are evaluated on request there, and may name what only a type checker imports.
+    get_annotations = partial(annotationlib.get_annotations, format=annotationlib.Format.FORWARDREF)
+else:
+    from inspect import get_annotations
 
 _EXACT = frozenset({int, str, bytes})
 _CONTAINERS = (list, dict, set, tuple, frozenset, deque, Counter, OrderedDict)
@@ -146,6 +153,15 @@ class Record:
                         yield _resolved(annotation, {**vars(owner), **module})
 
 
+class _Unresolved(type):
+    """Replaces a missing name. It takes arguments, attributes and `|`, and declares nothing."""
+
+    def __getattr__(cls, name: str) -> type:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return cls
+
+
 def _resolved(annotation: object, names: dict[str, object]) -> object:
     holder = type("Holder", (), {"__annotations__": {"field": annotation}})
     while True:
@@ -154,7 +170,7 @@ def _resolved(annotation: object, names: dict[str, object]) -> object:
         except NameError as error:  # as for a class within a function; the user declares that
             if error.name is None or error.name in names:
                 return None
-            names[error.name] = list  # it takes arguments and `|`, and declares nothing
+            names[error.name] = _Unresolved(error.name, (list,), {})
 
 
 def _is_same(value: object, default: object) -> bool:

@@ -16,6 +16,8 @@ from ionian.impl.runtime.tasks import begin_in_thread, logger
 _PATIENCE = 1.0
 """Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
 _PEM = re.compile(rb"CERTIFICATE-----([^-]+)-----END")
+_CUT_OFF = re.compile(rb"^-(?!----END).*\Z", re.MULTILINE)
+"""The first line of a block, at the end of a file. OpenSSL would load the blocks before it."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +51,7 @@ class Certificates:
             self._contexts = _load(tls)
         except ValueError as error:
             raise ValueError(f"{option}: {error}") from error.__cause__
+        self._reported: list[object] | None = None
         self._looking: asyncio.Future[None] | None = None
 
     async def renewed(self) -> Contexts:
@@ -83,9 +86,14 @@ class Certificates:
         if version == self._version:
             return
         try:
+            for file in (self._tls.certificate, self._tls.authority):
+                if _CUT_OFF.search(Path(file).read_bytes()):
+                    raise ValueError(f"{file} is incomplete")
             self._contexts = _load(self._tls)
-        except ValueError as error:  # perhaps only one of the files is written yet
-            logger.warning("%s; the earlier files stay in use", error)
+        except (OSError, ValueError) as error:  # perhaps only one of the files is written yet
+            if version != self._reported:
+                self._reported = version
+                logger.warning("%s; the earlier files stay in use", error)
         else:
             self._version = version
 
@@ -120,6 +128,7 @@ def _load(tls: TLS) -> Contexts:
 def _context(tls: TLS, context: ssl.SSLContext) -> ssl.SSLContext:
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.verify_mode = ssl.CERT_REQUIRED
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # the authority need not be a root
     files = f"the authority {tls.authority}"
     try:
         context.load_verify_locations(tls.authority)

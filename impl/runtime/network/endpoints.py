@@ -11,7 +11,9 @@ from ionian.impl.runtime.network.certificates import TLS, Certificates
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.system.present import system
 from ionian.impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.tasks import logger
 
+_QUIET_SECONDS = 10.0
 _ADDRESS = re.compile(r"(?:\[([\w:.%]+)\]|([\w.-]{1,253})):(\d{1,5})", re.ASCII)
 
 
@@ -27,6 +29,7 @@ class Endpoints:
         self.certificates = None if tls is None else Certificates(tls, option)
         self._anywhere = insecure or tls is not None
         self._option = option
+        self._quiet_until: dict[str, float] = {}
 
     def parse(self, address: object) -> tuple[str, int]:
         """The host and the port. Raises ValueError if the address is invalid or not allowed."""
@@ -45,8 +48,13 @@ class Endpoints:
         """The connection on an accepted socket. Raises OSError."""
         tls = None if self.certificates is None else (await self.certificates.renewed()).server
         connection = Connection()
-        async with asyncio.timeout(timeout):
-            await accepted.connect(connection, tls)
+        try:
+            async with asyncio.timeout(timeout):
+                await accepted.connect(connection, tls)
+        except OSError as error:
+            if tls is not None:
+                self._note_failure(accepted.remote, error)
+            raise
         return connection
 
     async def dial(self, address: str, timeout: float) -> Connection:
@@ -57,8 +65,19 @@ class Endpoints:
             async with asyncio.timeout(timeout):
                 await system().sockets.dial(*self.parse(address), connection, tls)
         except (ValueError, ssl.SSLError) as error:
+            if isinstance(error, ssl.SSLError):
+                self._note_failure(address, error)
             raise BadPeer(str(error)) from error
         return connection
+
+    def _note_failure(self, remote: str, error: OSError) -> None:
+        """Each cause has its own rate limit, so the probes of a load balancer hide no other one."""
+        reason = str(getattr(error, "reason", None) or "the other end did not finish it")
+        cause = getattr(error, "verify_message", None) or reason.lower().replace("_", " ")
+        now = system().monotonic()
+        if now >= self._quiet_until.get(cause, now):
+            self._quiet_until[cause] = now + _QUIET_SECONDS
+            logger.warning("the TLS handshake with %s failed: %s", remote, cause)
 
 
 def is_address(text: str) -> bool:

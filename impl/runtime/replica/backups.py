@@ -29,7 +29,9 @@ class Draft:
         self.lineage = sessions.digests.lineage
         self.index = sessions.digests.last.index
         folder = opened.enter_context(closing(Folder(path.parent)))
-        self._writer = snapshots.writer_in(folder, path.name, opened, snapshots.BACKUP)
+        self._writer = snapshots.writer_in(
+            folder, path.name, opened, snapshots.BACKUP, is_optional=True
+        )
         self._parts = sessions.backup()
         if not self._parts.is_copy:
             self._writer.add(self._parts)

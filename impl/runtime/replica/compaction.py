@@ -19,7 +19,7 @@ from ionian.impl.host.events import Compact, Event
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.disk.snapshots import SnapshotReader, SnapshotWriter
-from ionian.impl.runtime.errors import DiskError, NoDescriptor
+from ionian.impl.runtime.errors import DiskError, NoDescriptor, NoSpace
 from ionian.impl.runtime.machine.applier import Applier, Steps
 from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.machine.lookahead import Unread
@@ -202,11 +202,17 @@ class SnapshotMachine:
         if index < self._log.storage.first_index():
             return
         name = snapshots.new_name(index)
+        is_demanded = self._demanded >= self._log.storage.first_index()
         async with closed_in_thread() as opened:
-            writing = _Writing(self._applier.sessions, self._log, name, opened)
+            writing = _Writing(self._applier.sessions, self._log, name, opened, is_demanded)
             try:
                 await self._applier.lend(writing.begin, vital=False)
                 await in_thread(writing.finish)
+            except NoSpace as error:
+                self.failure = error
+                self._demanded = 0
+                logger.warning("node %d: no snapshot was taken: %s", host.id, error)
+                return
             except DiskError:
                 raise
             except Exception as error:
@@ -227,9 +233,11 @@ class _Writing:
     _writer: SnapshotWriter
     lineage: object
 
-    def __init__(self, sessions: Sessions, log: Log, name: str, opened: ExitStack) -> None:
+    def __init__(
+        self, sessions: Sessions, log: Log, name: str, opened: ExitStack, is_optional: bool
+    ) -> None:
         self._sessions = sessions
-        self._open = partial(snapshots.writer_in, log.folder, name, opened)
+        self._open = partial(snapshots.writer_in, log.folder, name, opened, is_optional=is_optional)
         self.size = 0
 
     def begin(self) -> None:

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from ionian.impl.runtime.checks import check_number, check_seconds
 from ionian.impl.runtime.errors import (
     NoDescriptor,
+    NoSpace,
     NotApplied,
     OutcomeUnknown,
     ReplicaError,
@@ -256,6 +257,7 @@ class Replica(Generic[M]):
         Raises:
             NotApplied: No leader was reached in time.
             OutcomeUnknown: The snapshot was begun, but did not end in time.
+            DiskError: The disk has no room for it. The node keeps running.
             ReplicaError: The object's `snapshot` raised the exception in `__cause__`.
         """
         driver, deadline = await self._catch_up(timeout)
@@ -275,6 +277,8 @@ class Replica(Generic[M]):
         except NotApplied as error:
             raise OutcomeUnknown(f"the snapshot may still be taken; {error}") from error.__cause__
         if driver.log.snapshot_index < index:
+            if isinstance(snapshots.failure, NoSpace):
+                raise snapshots.failure
             failed = f"{type(self._machine).__name__}.snapshot() failed: {snapshots.failure!r}"
             raise ReplicaError(failed) from snapshots.failure
         return driver.log.snapshot_index

@@ -7,6 +7,7 @@ folder by now.
 from __future__ import annotations
 
 import errno
+import math
 import os
 from contextlib import suppress
 from pathlib import Path
@@ -85,6 +86,14 @@ class Files:
     def sync_folder(self, folder: int) -> None:
         """Make the names of the files durable."""
         _sync(folder, data_only=False)
+
+    def free_bytes(self, folder: int) -> float:
+        """The room on a folder's disk. It is infinite if the file system does not tell."""
+        with suppress(OSError):
+            disk = os.fstatvfs(folder)
+            if disk.f_blocks:
+                return disk.f_frsize * (disk.f_bavail if os.geteuid() else disk.f_bfree)
+        return math.inf
 
     def size(self, descriptor: int) -> int:
         """The bytes in a file."""

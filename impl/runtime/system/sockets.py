@@ -20,6 +20,10 @@ _TCP_OPTIONS = {"TCP_KEEPIDLE": 5, "TCP_KEEPINTVL": 2, "TCP_KEEPCNT": 3, "TCP_US
 class Accepted(Protocol):
     """An incoming connection, before its TLS handshake."""
 
+    @property
+    def remote(self) -> str:
+        """The host at the other end."""
+
     async def connect(self, protocol: asyncio.BufferedProtocol, tls: SSLContext | None) -> None:
         """Hand it to a protocol, which must close it from now on."""
 
@@ -106,7 +110,8 @@ def _prepared(tcp: socket.socket) -> socket.socket:
 
 
 class _Accepted:
-    def __init__(self, tcp: socket.socket) -> None:
+    def __init__(self, tcp: socket.socket, address: tuple[object, ...]) -> None:
+        self.remote = str(address[0])
         self._tcp = _prepared(tcp)
         self._is_handed_over = False
 
@@ -138,7 +143,7 @@ class _Server:
             finally:
                 loop.remove_reader(self._socket)
             with suppress(BlockingIOError, ConnectionError):
-                return _Accepted(self._socket.accept()[0])
+                return _Accepted(*self._socket.accept())
 
     def close(self) -> None:
         self._socket.close()

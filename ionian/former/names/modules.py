@@ -228,6 +228,7 @@ SPLIT = {
 """The modules that have taken over some names of a present one."""
 
 RENAMED = {
+    "ionian.serve.ports.listening": _from("ionian.serve.ports.certificates", "ClientTLS"),
     "ionian.conformance.against.refactor": _from(
         "ionian.conformance.against.ladder", "PROOF_NODES"
     ),

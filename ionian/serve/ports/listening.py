@@ -1,37 +1,15 @@
-"""Sockets and certificates for clients."""
+"""Sockets for clients."""
 
 from __future__ import annotations
 
 import math
 import socket
-import ssl
-from dataclasses import dataclass
-from pathlib import Path
 
 from ionian.serve.services.urls import Url
 
 
 class StartError(Exception):
     """The member cannot start. The text says why, and what to change."""
-
-
-@dataclass(frozen=True)
-class ClientTLS:
-    """PEM files. With an authority, each client must show a certificate from it."""
-
-    certificate: Path
-    key: Path
-    authority: Path | None
-
-    def context(self) -> ssl.SSLContext:
-        """For the server's end of a connection."""
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(self.certificate, self.key)
-        context.set_alpn_protocols(["h2", "http/1.1"])
-        if self.authority is not None:
-            context.load_verify_locations(self.authority)
-            context.verify_mode = ssl.CERT_REQUIRED
-        return context
 
 
 def bound(url: Url, patience: float, *, dual: bool = False) -> socket.socket:

@@ -11,11 +11,11 @@ from time import monotonic
 
 from starlette.types import ASGIApp
 
+from ionian.serve.ports.certificates import ClientTLS, Handshakes
 from ionian.serve.ports.http.connection import PREFACE, Connection, Session
 from ionian.serve.ports.http.http1 import Http1
 from ionian.serve.ports.http.http2 import Http2
 from ionian.serve.ports.http.site import Site
-from ionian.serve.ports.listening import ClientTLS
 from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services.member import Limits
 from ionian.serve.services.racing import Turn
@@ -59,7 +59,7 @@ def session_for(connection: Connection, first_bytes: bytes) -> Session:
 class _Port:
     def __init__(self, site: Site, tls: ClientTLS | None) -> None:
         self._site = site
-        self._context = tls.context() if tls else None
+        self._handshakes = Handshakes(tls) if tls else None
         self._connections: set[Connection] = set()
 
     async def accept(self, listening: socket.socket) -> None:
@@ -76,21 +76,32 @@ class _Port:
     async def _serve(self, accepted: socket.socket) -> None:
         connection = Connection(self._site, session_for)
         try:
-            accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            await asyncio.get_running_loop().connect_accepted_socket(
-                lambda: connection,
-                socket.socket(fileno=accepted.detach()),  # the transport closes it from now on
-                ssl=self._context,
-                ssl_handshake_timeout=self._site.limits.patience if self._context else None,
-            )
+            with accepted:
+                await self._connect(accepted, connection)
         except OSError:
-            accepted.close()
             return
         self._connections.add(connection)
         try:
             await connection.is_lost.wait()
         finally:
             self._connections.remove(connection)
+
+    async def _connect(self, accepted: socket.socket, connection: Connection) -> None:
+        accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        handshakes = self._handshakes
+        remote = accepted.getpeername()[0] if handshakes else ""
+        context = await handshakes.context() if handshakes else None
+        try:
+            await asyncio.get_running_loop().connect_accepted_socket(
+                lambda: connection,
+                socket.socket(fileno=accepted.detach()),  # the transport closes it from now on
+                ssl=context,
+                ssl_handshake_timeout=self._site.limits.patience if context else None,
+            )
+        except OSError as error:
+            if handshakes:
+                handshakes.note_failure(remote, error)
+            raise
 
     async def check(self) -> None:
         while True:

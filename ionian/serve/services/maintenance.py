@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import asyncio
 
-from ionian import LongWork, ReplicaError
+from ionian import DiskError, LongWork, ReplicaError
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import check_enum
-from ionian.serve.api.errors import Error, EtcdError, unimplemented
+from ionian.serve.api.errors import CallError, Code, Error, EtcdError, unimplemented
 from ionian.serve.services.member import Member
 from ionian.serve.store import commands, ranges
 from ionian.serve.store.keyspace import SavedKeyspace, checksum
@@ -75,7 +75,12 @@ class Maintenance:
         """Defragment. A snapshot frees the disk of what was compacted. etcd sends no header."""
         replica = self._member.replica
         await replica.read(lambda _: None)  # without a majority, fail after the usual time
-        await replica.snapshot(timeout=_DEFRAGMENT_SECONDS)
+        try:
+            await replica.snapshot(timeout=_DEFRAGMENT_SECONDS)
+        except DiskError as error:
+            fix = "free some space, or delete keys and compact first"
+            text = f"ionian: cannot defragment: {error}; {fix}"
+            raise CallError(Code.RESOURCE_EXHAUSTED, text) from None
         return b""
 
     async def hash(self, _: pb.Empty) -> bytes:

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ionian import TLS
-from ionian.serve.ports.listening import ClientTLS, StartError
+from ionian.serve.ports.certificates import ClientTLS
+from ionian.serve.ports.listening import StartError
 from ionian.serve.services.member import Limits
 from ionian.serve.services.retention import ByAge, ByCount
 from ionian.serve.services.urls import Url

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+from contextlib import suppress
 from pathlib import Path
 from time import monotonic
 
@@ -120,11 +121,16 @@ def store(identity: Identity, data_dir: Path) -> None:
             file.flush()
             os.fsync(file.fileno())
         unfinished.replace(data_dir / IDENTITY_FILE)
-        for folder in (data_dir, data_dir.resolve().parent):
-            descriptor = os.open(folder, os.O_RDONLY)
-            try:
-                os.fsync(descriptor)
-            finally:
-                os.close(descriptor)
+        _sync_folder(data_dir)
+        with suppress(PermissionError):  # a service may own its folder, but not read the parent
+            _sync_folder(data_dir.resolve().parent)
     except OSError as error:
         raise StartError(f"cannot write to --data-dir {data_dir}: {error.strerror}") from None
+
+
+def _sync_folder(folder: Path) -> None:
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)

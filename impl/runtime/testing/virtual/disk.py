@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import math
 import os
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -143,6 +144,10 @@ class VirtualFiles(Files):
         """Make the names durable."""
         disk = self._change()
         disk.synced_names = dict(disk.names)
+
+    def free_bytes(self, folder: int) -> float:
+        """Only a write shows that the disk is full, as with a quota."""
+        return math.inf
 
     def size(self, descriptor: int) -> int:
         """The bytes in a file."""

@@ -141,6 +141,10 @@ class _End(asyncio.Transport):
         self._busy_until = self._arrives_at = 0.0
         self._network.ends[self] = None
 
+    @property
+    def remote(self) -> str:
+        return self.other.sockets.computer
+
     async def connect(self, protocol: asyncio.BufferedProtocol, tls: SSLContext | None) -> None:
         if self._is_closed:
             raise ConnectionResetError("connection reset")
@@ -154,7 +158,7 @@ class _End(asyncio.Transport):
             self.abort()
 
     def get_extra_info(self, name: str, default: Any = None) -> Any:
-        return [self.other.sockets.computer] if name == "peername" else default
+        return [self.remote] if name == "peername" else default
 
     def is_closing(self) -> bool:
         return self._is_closed
