@@ -8,7 +8,10 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-python@v5
         with:
-          python-version: "3.11"
+          python-version: | # the last one is the default; .ci/newest-python finds the other
+            3.x
+            3.11
+          check-latest: true
       - run: sudo --preserve-env=PATH .ci/run
   # The newest Python has other stubs, and gets newer packages.
   newest-python:
