@@ -3,6 +3,7 @@
 Help hides these names; docs/upgrading.md lists them.
 
 - `names/`: the aliases of modules, classes, lemmas and variables.
+- `checkers.py`: a former method of the refinement checkers.
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
 - `json_keys.py`: former keys in the files of `--json`.

@@ -86,6 +86,8 @@ class CrossCheck:
     searched: tuple[Searched, ...] = ()
     seed: int = 0
     refutation: Refutation | None = None
+    hidden: str = ""
+    """Programs of earlier releases read this. The edge of the scope hides no violation any more."""
 
     @property
     def states(self) -> int:
