@@ -38,3 +38,17 @@ def test_a_moved_module_exists_once():
     from conformance import progress
 
     assert progress is import_module("conformance.judging.progress")
+
+
+def test_the_abstract_state_is_that_of_d62713c0():
+    from conformance.paxos import PaxosCluster
+    from conformance.raft import RaftCluster
+
+    raft, paxos = RaftCluster(nodes=3, seed=0), PaxosCluster(nodes=3, seed=0)
+    paxos.propose(1, b"a")
+    for cluster in 40 * [raft, paxos]:
+        cluster.tick(1)
+        cluster.talk([1, 2])
+    nodes = (False, 0, 0, False), (False, 1, 1, False), (True, 1, 1, False)
+    assert raft.checker.abstract_state() == (*nodes, False)
+    assert paxos.checker.abstract_state() == ((0, False, True), (0, True, True), 0, 1)
