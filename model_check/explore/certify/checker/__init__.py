@@ -19,7 +19,7 @@ because the invariant may contain states that are not reachable.
 
 **What remains trusted:**
 
-- this package, except `kernel/index.py`, whose answers are verified;
+- this package;
 - the parser (`spec/language`), and two rewritings of its result: the removal of history variables
   that nothing reads, and the normal form of set expressions;
 - the code generator for steps, properties and renamings, and the compiler;

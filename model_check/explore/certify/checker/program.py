@@ -165,8 +165,8 @@ class Program:
         slots = [s for s in orbit.slots if s.variable.name not in certificate.message_sets]
         orbit.write_key_of([] if self.locality else slots)
         define(self.writer, "signature(S, o, n)")
-        self.writer.line("key, S[At.ORDER], S[At.TIES] = key_of(S, o, n)")
-        self.writer.line("return np.int64(key >> 33)")
+        self.writer.line("key, order, S[At.TIES] = key_of(S, o, n)")
+        self.writer.line("return np.int64(key >> 33) << 32 | order")
 
 
 class _Uncounted(ActionTranslator):

@@ -1,10 +1,9 @@
 """Suggests which listed state may contain a given one, and under which renaming.
 
-This module is not trusted: a wrong suggestion can only get a certificate rejected.
+A wrong signature can only get a certificate rejected, because `states.py` compares in full.
 
-The *signature* of a state is a hash that ignores messages and names. It comes with an order of the
-elements of the first renamed sort. A slot of `index` has a signature with its order, and the
-number of a state.
+The high half of a *signature* is a hash that ignores messages and names. The low half is an order
+of the elements of the first renamed sort. A slot of `index` has a signature and a state's position.
 """
 
 from __future__ import annotations
@@ -12,18 +11,28 @@ from __future__ import annotations
 from ionian.model_check.explore.certify.checker.kernel.memory import At, Question, Scratch, length
 from ionian.model_check.explore.certify.checker.kernel.rows import ask
 from ionian.model_check.explore.native.compiling.orders import matching
-from ionian.model_check.explore.native.compiling.runtime import part_of
+from ionian.model_check.explore.native.compiling.runtime import part_of, prefetch
 from ionian.model_check.explore.native.kernel_types import Array, Word
 
 
 def signature_of(H: Array[Word], core: Word) -> Word:
-    """The signature of a row. It sets `At.ORDER` and `At.TIES`."""
-    return ask(H, Question.SIGNATURE, core, 0, 0) | 1
+    """The signature of a row. `At.TIES` gets the ties of its order."""
+    return ask(H, Question.SIGNATURE, core, 0, 0) | 1 << 32
+
+
+def are_alike(signature: Word, other: Word) -> bool:
+    """Whether two signatures have the same hash."""
+    return signature >> 32 == other >> 32
+
+
+def order_in(signature: Word) -> Word:
+    """The order of a signature."""
+    return signature & 0xFFFFFFFF
 
 
 def first_slot(index: Array[Word], signature: Word) -> Word:
     """Where the states with a signature begin. They end at an empty slot."""
-    return signature * index.size >> 32 << 1
+    return (signature >> 32) * index.size >> 32 << 1
 
 
 def next_slot(index: Array[Word], slot: Word) -> Word:
@@ -31,14 +40,23 @@ def next_slot(index: Array[Word], slot: Word) -> Word:
     return 0 if slot + 2 == index.size else slot + 2
 
 
-def add_to_index(H: Array[Word], index: Array[Word], core: Word, number: Word) -> None:
+def add_to_index(index: Array[Word], signature: Word, position: Word) -> None:
     """Add a listed state."""
-    signature = signature_of(H, core)
     slot = first_slot(index, signature)
     while index[slot] != 0:
         slot = next_slot(index, slot)
-    index[slot] = signature << 32 | H[At.ORDER]
-    index[slot + 1] = number
+    index[slot] = signature
+    index[slot + 1] = position
+
+
+def prefetch_states(data: Array[Word], index: Array[Word], signature: Word) -> None:
+    """Ask the processor to fetch the states that a signature suggests."""
+    slot = first_slot(index, signature)
+    while index[slot] != 0:
+        if are_alike(index[slot], signature):
+            prefetch(data, index[slot + 1] - 1)
+            prefetch(data, index[slot + 1] + 7)
+        slot = next_slot(index, slot)
 
 
 def renamings_between(H: Array[Word], order: Word, other: Word) -> tuple[Word, Word]:

@@ -29,7 +29,7 @@ class At:
     # A bit for the tag of each large set that does not hold messages.
     OTHER_TAGS = 25
     # For `index.py`.
-    ORDER, TIES, FIRST_SORT = range(26, 29)
+    TIES, FIRST_SORT = range(26, 28)
 
 
 class Scratch:
@@ -124,8 +124,13 @@ def sort_unique(H: Array[Word], scratch: Word) -> None:
 
 def equals(H: Array[Word], items: Word, other: Array[Word], start: Word, count: Word) -> bool:
     """Whether a list consists of some words of an array."""
-    difference = length(H, items) ^ count
-    for i in range(min(count, length(H, items))):
+    return length(H, items) == count and begins_with(H, items, other, start, count)
+
+
+def begins_with(H: Array[Word], items: Word, other: Array[Word], start: Word, count: Word) -> bool:
+    """Whether a list that is long enough begins with some words of an array."""
+    difference = 0
+    for i in range(count):
         difference |= H[items + i] ^ other[start + i]
     return difference == 0
 
