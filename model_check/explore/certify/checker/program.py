@@ -99,11 +99,7 @@ class Program:
                 if owner:
                     action, movers = _taken_by_mover(action, owner), range(self.locality.nodes)
             call = f"action_{number}{_OF_ACTION}"
-            # A message enables no receipt from another set, so these can share a group.
-            key = replace(footprint, one_of=frozenset()), bool(footprint.one_of), movers
-            group = groups.setdefault(key, Group(footprint, movers))
-            group.footprint = replace(footprint, one_of=footprint.one_of | group.footprint.one_of)
-            group.calls.append(call)
+            groups.setdefault((footprint, movers), Group(footprint, movers)).calls.append(call)
             define(self.writer, call)
             self.writer.line("leaves = False")
             self.writer.leaves = False

@@ -6,8 +6,8 @@ equal addresses. No hash decides equality.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, mix
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.compiling.runtime import copy_words, mix, stir
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 
 ROOM = 1 << 20
 """The most words of a scratch list."""
@@ -190,7 +190,8 @@ def hash_of(H: Array[Word], start: Word, count: Word) -> Word:
     """A hash of some words, with 56 bits."""
     total = count
     for i in range(start, start + count):
-        total = (total ^ total >> 29 ^ H[i]) * 0x5851F42D4C957F2D
+        # Each word is mixed by itself, so that the multiplications need not wait for each other.
+        total = 33 * total ^ Word(stir(Hash(H[i])))
     return Word(mix(total) >> 8)
 
 

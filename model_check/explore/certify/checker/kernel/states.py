@@ -51,7 +51,7 @@ from ionian.model_check.explore.native.compiling.runtime import prefetch
 from ionian.model_check.explore.native.kernel_types import Array, Word
 
 _BATCH_WORDS = 512
-_RECENT_STATES, _RECENT_WORDS = 8192, 40
+_RECENT_STATES, _RECENT_WORDS = 2048, 40
 
 
 class Wanted:
