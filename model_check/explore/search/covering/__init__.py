@@ -12,6 +12,9 @@ One worker decides on all states of a core, and the size of a round depends on c
 figures and the counterexample are the same for any number of workers. The search ends after the
 round with the first violation.
 
+Covering could be a case of boxes, with one local state for each node. But boxes need a task for
+each shared value, and most states of `durable-raft` differ in that. There, boxes are slower.
+
 - `search.py`: the rounds, limits and figures.
 - `waiting.py`: the order of the states.
 - `certificate.py`, `export.py`: turn the finished search into a certificate.

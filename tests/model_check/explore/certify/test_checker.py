@@ -58,7 +58,7 @@ def damaged(certificate, chance):
     data, entry = certificate.data.copy(), chance.choice(certificate.entries)
     other, bit = (
         chance.choice(certificate.entries),
-        2 << chance.randrange(len(certificate.messages)),
+        2 << chance.randrange(len(certificate.messages) or 1),
     )
     if not certificate.node:
         data[entry] ^= bit
