@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import math
 import signal
 import sys
 from collections.abc import Callable, Iterator
@@ -12,6 +13,7 @@ from types import ModuleType
 import pytest
 from hypothesis import settings
 
+from ionian.model_check.explore.search.walks import time_share
 from tests.spec_files import load
 from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
 
@@ -22,6 +24,9 @@ gc.set_threshold(100_000)
 # A script's background job ignores Ctrl-C, and so would the servers that tests stop with it.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
+
+# Tests pin counterexamples, which must not depend on the load. Those of the walks turn them on.
+time_share.FIRST_TURN = math.inf
 
 settings.register_profile("reproducible", derandomize=True, deadline=None)
 settings.load_profile("reproducible")

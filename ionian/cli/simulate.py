@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from ionian.cli.command_kinds import SpecCommand
-from ionian.cli.common import engine_option, property_option
+from ionian.cli.common import engine_option, property_option, workers_option
 from ionian.cli.output import Output, output_options
 from ionian.model_check.simulation.simulate import simulate as run_simulation
 from ionian.report.check import print_simulation
@@ -17,10 +17,16 @@ from ionian.spec.language import Protocol
 @click.command(cls=SpecCommand)
 @engine_option
 @click.option(
-    "--seed", type=int, default=0, show_default=True, help="The same seed gives the same walks."
+    "--seed",
+    type=int,
+    default=0,
+    show_default=True,
+    help="The same seed gives the same walks, on any number of cores.",
 )
 @click.option(
-    "--walks", type=click.IntRange(min=1), default=100, show_default=True, help="How many walks."
+    "--walks",
+    type=click.IntRange(min=1),
+    help="How many walks (default: 100, or as many as fit into --max-time).",
 )
 @click.option(
     "--steps",
@@ -34,6 +40,13 @@ from ionian.spec.language import Protocol
     is_flag=True,
     help="Give all possible actions the same probability, and do not prefer what is rare.",
 )
+@click.option(
+    "--max-time",
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="SECONDS",
+    help="Stop after this time, compiling included.",
+)
+@workers_option
 @property_option
 @output_options
 def simulate(
@@ -41,9 +54,11 @@ def simulate(
     protocol: Protocol,
     engine: str,
     seed: int,
-    walks: int,
+    walks: int | None,
     steps: int,
     uniform: bool,
+    max_time: float | None,
+    workers: int,
     properties: tuple[str, ...],
     output: Output,
 ) -> int:
@@ -61,6 +76,8 @@ def simulate(
             walks=walks,
             steps=steps,
             uniform=uniform,
+            max_time=max_time,
+            workers=workers,
             properties=properties or None,
             progress=progress,
         )

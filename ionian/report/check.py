@@ -254,6 +254,8 @@ def _where(result: Result) -> str:
 
 def _shortest(result: Result) -> str:
     """Whether a shorter counterexample may exist."""
+    if result.found_by_walk:
+        return "; a random walk found this run, so it may not be the shortest"
     protocol = result.origin.protocol
     if (
         result.eager

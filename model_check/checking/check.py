@@ -54,6 +54,7 @@ def check(
     search: str = "breadth-first",
     times_preparation: bool = True,
     prover: Prover | None = None,
+    walks: bool = False,
 ) -> Result:
     """Explore a protocol at its scope, and check its properties.
 
@@ -75,6 +76,8 @@ def check(
     state of a trace instead of the initial states. Raises IonianError for options that do not fit
     the protocol, and SpecError if an expression of the spec has no value. A `prover` may settle
     properties that would cost a reduction; `assert_holds` and the command pass one.
+    With `walks`, as in the command, a long search shares its time with random walks. They find deep
+    violations sooner, but their counterexample depends on timing and may not be the shortest.
     """
     protocol, cover = searchable(protocol), cover or boxes
     chosen = (
@@ -109,4 +112,4 @@ def check(
         progress=progress,
     )
     with one_clock():
-        return explore_with_liveness(Request(protocol, options, on, start, prover))
+        return explore_with_liveness(Request(protocol, options, on, start, prover, walks=walks))

@@ -22,11 +22,20 @@ from ionian.model_check.explore.prepare.stage import Prepared, advice_at
 from ionian.model_check.explore.search import compiled_searches as searches
 from ionian.model_check.explore.search.boxes import journal, premise
 from ionian.model_check.explore.search.diagrams.handover import MOST_TURNS, Handover
+from ionian.model_check.explore.search.walks.beside_search import WalksBesideSearch
 from ionian.spec.language.errors import is_shipped
 
 
 def compiled_entries(prepared: Prepared) -> list[Entry]:
     """The compiled searches, each with fewer reductions than the one before."""
+    entries, request = _searches(prepared), prepared.request
+    if not request.walks or request.on:  # a whole cluster would wait for this machine's walks
+        return entries
+    walks = WalksBesideSearch(prepared.protocol, prepared.options)
+    return [replace(entry, search=partial(walks.around, entry.search)) for entry in entries]
+
+
+def _searches(prepared: Prepared) -> list[Entry]:
     asked = prepared.options
     reason = "" if asked.diagrams is False else why_no_diagrams(prepared, asked)
     if asked.diagrams is not False and not reason:

@@ -38,6 +38,8 @@ from ionian.spec.language.errors import short_path
 
 ENGINES = ("native", "interpreter")
 FLEETS = ("ray",)
+MOST_PERMUTATIONS = 50_000
+"""The limit of symmetry reduction in compiled code."""
 BY_STUTTER = "on a stutter: "
 """The start of a violation's name if an action property forbids a step that changes nothing.
 
@@ -171,6 +173,8 @@ class Violation:
     property: str
     path: tuple[int, ...]
     trace: Trace | None = None
+    by_walk: bool = False
+    """Whether a random walk beside the search has found it. A shorter run may then exist."""
 
 
 @dataclass

@@ -97,6 +97,8 @@ class Request:
     prover: Prover | None = None
     search: Search | None = None
     """The caller's replacement for the plain search. That of liveness also keeps the steps."""
+    walks: bool = False
+    """Whether a long search shares its time with random walks."""
 
 
 @dataclass(frozen=True)

@@ -81,6 +81,8 @@ class Result(EngineResult, Outcome, Shown):
     """The properties that Z3 has proved from the invariants, so that the search left them out."""
     fallbacks: tuple[Fallback, ...] = ()
     """The searches that were tried before the one that has answered."""
+    unused_reductions: tuple[str, ...] = ()
+    """For a search that was stopped: the options that would have made it smaller."""
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
@@ -106,7 +108,12 @@ class Result(EngineResult, Outcome, Shown):
             yield from unchecked(self, self.origin.protocol)
 
     def context(self) -> tuple[Caveat, ...]:
-        """For an endless counterexample, also what its fairness lacks."""
+        """Also the unused reductions, or what the fairness of an endless counterexample lacks."""
+        if self.trace is None and self.unused_reductions and not self.stopped_in_audit:
+            what = "reductions that would apply, and were not used"
+            fix = "they replace the diagrams" if self.diagrams else ""
+            unused = Caveat("switched_off", what, self.unused_reductions, fix, routine=True)
+            return (unused, *super().context())
         if self.trace is None or self.trace.loop is None or self.origin.protocol is None:
             return super().context()
         return (*fairness_hints(self.origin.protocol), *super().context())
@@ -123,6 +130,11 @@ class Result(EngineResult, Outcome, Shown):
     def total_seconds(self) -> float:
         """The time for compiling, searching and certifying."""
         return self.compile_seconds + self.seconds + self.certify_seconds
+
+    @property
+    def found_by_walk(self) -> bool:
+        """Whether a random walk has found the counterexample. It may then not be the shortest."""
+        return self.trace is not None and self.violation is not None and self.violation.by_walk
 
     @property
     def audited_states(self) -> int:
@@ -175,6 +187,7 @@ class Result(EngineResult, Outcome, Shown):
         found = (
             "explanation",
             "trace",
+            "found_by_walk",
             "coverage",
             "witnesses",
             "vacuous",

@@ -17,6 +17,7 @@ from ionian.model_check.explore.common.stages import (
 )
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Fallback, Result
+from ionian.model_check.explore.confirm.unused_reductions import unused_reductions
 from ionian.model_check.explore.confirm.violations import Confirmation, replayed
 from ionian.model_check.explore.prepare.stage import Prepared, why_not_certified
 from ionian.model_check.shared.explaining.refusal import no_initial_state
@@ -56,6 +57,7 @@ def confirm(
         untested_rules=prepared.untested_rules,
         is_unaudited=not prepared.options.audit,
         no_boxes=entry.no_boxes or _why_not("boxes", entry, failures),
+        unused_reductions=unused_reductions(prepared) if isinstance(ending, LimitReached) else (),
         fallbacks=tuple(Fallback(f.entry.name, f.ending.cause, f.ending.reason) for f in failures),
     )
 

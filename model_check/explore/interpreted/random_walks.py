@@ -10,14 +10,15 @@
 
 With `Task.guided`, `walk_guide.py` gives the beginning of a walk, and weighs the actions.
 
-All random numbers come from the seed. So a seed gives the same walks in every engine.
+The walks form *batches* of a fixed size. Each batch has its own guide and its own random numbers,
+which follow from the seed. So a seed gives the same walks in every engine, on any number of cores.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ionian.model_check.explore.common.contract import (
@@ -25,7 +26,9 @@ from ionian.model_check.explore.common.contract import (
     Figures,
     Progress,
     Violation,
+    end_after,
     ending_in_order,
+    time_is_up,
 )
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.walk_guide import (
@@ -45,6 +48,10 @@ from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope
 
 _MASK = (1 << 64) - 1
+ENDLESS = 1 << 62
+"""The number of walks of a task that only its time ends."""
+BATCH_STEPS, LEAST_BATCH = 1 << 19, 100
+"""A batch has as many walks as can take so many steps, but at least the second number of them."""
 
 
 class Draws:
@@ -84,6 +91,22 @@ class Task:
     properties: tuple[str, ...] | None = None
     progress: Callable[[Progress], None] | None = field(default=None, compare=False)
     guided: bool = False
+    workers: int = 1
+    max_time: float | None = None
+
+    def batches(self) -> Iterator[Task]:
+        """The parts of this task, in order. The first one has the task's own seed."""
+        size = max(LEAST_BATCH, BATCH_STEPS // self.steps)
+        seeds = Draws(self.seed)
+        for done in range(0, self.walks, size):
+            seed = seeds.next() if done else self.seed
+            yield replace(self, seed=seed, walks=min(size, self.walks - done), max_time=None)
+
+    def is_complete(self, walked: Walked) -> bool:
+        """Whether the walks have done what was asked. Endless ones only had to use the time."""
+        if self.walks == ENDLESS:
+            return walked.stopped == time_is_up(self.max_time) and walked.walks > 0
+        return not walked.stopped
 
     def guide(self, protocol: Protocol) -> Guide:
         """A new guide for these walks. Empty if their choices are uniform."""
@@ -132,6 +155,7 @@ class Walker:
         self.guide = task.guide(protocol)
         self.marks: dict[str, dict[object, int]] = {name: {} for name in watched(protocol.ir)}
         self.path: list[int] = []
+        self.began = time.perf_counter()
         self.given: Sequence[int] = ()
         """The beginning of the next walk, if it repeats one of the native engine."""
         self.seen: set[State] = set()
@@ -139,26 +163,25 @@ class Walker:
             self.initial = protocol.initial_states()
 
     def run(self) -> Walked:
-        """Run all walks, up to the first violation or an interruption."""
-        began, met = time.perf_counter(), self.met
+        """Run all walks, up to the first violation, an interruption, or the time limit."""
+        met = self.met
         with ending_in_order(met):
-            while met.violation is None and met.walks < self.task.walks:
-                self.walk()
-                if self.task.progress is not None:
-                    busiest = max(met.coverage.items(), key=lambda item: item[1].new)[0]
-                    self.task.progress(
-                        Progress(
-                            met.walks,
-                            len(self.seen),
-                            met.steps,
-                            time.perf_counter() - began,
-                            0,
-                            0,
-                            busiest,
-                        )
-                    )
-        met.seconds, met.distinct_states = time.perf_counter() - began, len(self.seen)
+            for batch in self.task.batches():
+                self._run_batch(batch)
+                if met.violation is not None:
+                    break
+        met.seconds, met.distinct_states = time.perf_counter() - self.began, len(self.seen)
         return met
+
+    def _run_batch(self, batch: Task) -> None:
+        self.draws, self.guide = Draws(batch.seed), batch.guide(self.protocol)
+        met, last = self.met, self.met.walks + batch.walks
+        while met.violation is None and met.walks < last:
+            self.walk()
+            if self.task.progress is not None:
+                busiest = max(met.coverage.items(), key=lambda item: item[1].new)[0]
+                figures = met.walks, len(self.seen), met.steps, time.perf_counter() - self.began
+                self.task.progress(Progress(*figures, 0, 0, busiest))
 
     def walk(self) -> None:
         """Run one walk."""
@@ -171,6 +194,7 @@ class Walker:
         state = self.initial[path[0]]
         violated = self._meet(state, 0)
         while not violated and len(path) <= self.task.steps:
+            end_after(self.task.max_time, time.perf_counter() - self.began)
             chosen = self._step(state)
             if chosen is None:
                 return

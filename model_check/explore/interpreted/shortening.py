@@ -13,9 +13,14 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import SpecError, State, Step, ir
 
 
+def until_violation(checks: Checks, first: State, steps: Sequence[Step]) -> Trace | None:
+    """The run to the first violation among some steps. None if they lead to none."""
+    return _Runs(checks).violation(Trace(Origin.of(checks.protocol), first), steps)
+
+
 def shortened(checks: Checks, first: State, steps: Sequence[Step]) -> Trace | None:
     """A short run to the first violation among some steps. None if they lead to none."""
-    run = _Runs(checks).violation(Trace(Origin.of(checks.protocol), first), steps)
+    run = until_violation(checks, first, steps)
     if run is None:
         return None
     mapping = checks.mapping.refinement.name if checks.mapping else None

@@ -93,3 +93,26 @@ def test_no_result_changes_after_it_is_built(load_spec, monkeypatch):
     spec = load_spec(cluster(small.SWITCH, claim("eventually", "ends", "self.done"))).Cluster
     assert check(spec, engine="interpreter", symmetry=True).property == "ends"
     assert refine(Voting(Scope(acceptor=2, ballot=1, value=1)), Consensus, engine="interpreter")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("options", "unused"),
+    [
+        ({}, "--symmetry --eager --cover --boxes"),
+        ({"symmetry": True, "cover": True}, "--boxes"),
+        ({"max_depth": 5}, "--symmetry"),
+        ({"engine": "interpreter"}, "--symmetry --eager"),
+        ({"symmetry": True, "properties": ("deadlock",)}, ""),
+    ],
+)
+def test_a_stopped_search_names_the_unused_reductions(options, unused, election):
+    result = check(election, max_memory=1, **options)
+    assert result.verdict == "inconclusive"
+    assert [name for caveat in result.caveats for name in caveat.names] == unused.split()
+
+
+def test_reductions_that_do_not_apply_are_not_named(load_spec):
+    spec = load_spec(cluster(small.TICK, small.safe("True"), sort="Ordered")).Cluster
+    result = check(spec, engine="interpreter", max_memory=1)
+    assert (result.verdict, result.unused_reductions) == ("inconclusive", ())

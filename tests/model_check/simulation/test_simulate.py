@@ -1,13 +1,16 @@
 """`simulate` reaches what is rare, says what it missed, and is audited."""
 
+import itertools
 import json
 
 import pytest
 
 from ionian import simulate
 from ionian.cli.main import run
-from ionian.model_check.explore.common.contract import AuditError
+from ionian.model_check.explore.common.contract import AuditError, Stopped, time_is_up
+from ionian.model_check.explore.interpreted import random_walks
 from ionian.model_check.explore.search.program.engine import Engine
+from ionian.model_check.explore.search.walks import compiled
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft_family.any_raft import AnyRaft
@@ -122,3 +125,39 @@ def test_the_audit_finds_code_that_loses_steps(load_spec, monkeypatch):
     protocol = load_spec(CLIMB.replace("== 25", "== 1")).Climb(without=("hold on",))
     with pytest.raises(AuditError, match="takes other steps"):
         simulate(protocol, walks=2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("claim", ["True", "self.at < 5"])
+def test_a_seed_gives_one_result_on_any_number_of_cores(claim, load_spec, monkeypatch):
+    monkeypatch.setattr(random_walks, "BATCH_STEPS", 0)
+    monkeypatch.setattr(random_walks, "LEAST_BATCH", 3)
+    protocol = load_spec(CLIMB.replace("return True", f"return {claim}")).Climb()
+    expected = simulate(protocol, walks=61, steps=10, engine="interpreter")
+    assert expected.walks > random_walks.LEAST_BATCH
+    assert (expected.trace is None) == (claim == "True")
+    for workers in (1, 2, 5):
+        assert figures(simulate(protocol, walks=61, steps=10, workers=workers)) == figures(expected)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["native", "interpreter"])
+def test_the_time_limit_is_green_only_without_a_number_of_walks(engine, load_spec, monkeypatch):
+    def end_after(limit, _):
+        if next(looks) > 3:
+            raise Stopped(time_is_up(limit))
+
+    for module in (random_walks, compiled):
+        monkeypatch.setattr(module, "end_after", end_after)
+    protocol, looks = load_spec(CLIMB).Climb(), itertools.count()
+    found = simulate(protocol, engine=engine, max_time=600, workers=2)
+    assert (found.verdict, found.audited_states > 0) == ("no violation found", engine == "native")
+    found = simulate(protocol, engine=engine, max_time=600, walks=10**12)
+    assert (found.verdict, found.stopped) == ("inconclusive", "time limit of 600 s")
+
+
+@pytest.mark.parametrize("engine", ["native", "interpreter"])
+def test_the_time_limit_ends_a_single_long_walk(engine, load_spec, capsys):
+    options = f"--engine {engine} --walks 1 --steps {10**12} --max-time 0.1"
+    assert run(["simulate", load_spec(CLIMB).__file__, *options.split()]) == 3
+    assert "time limit of 0.1 s" in capsys.readouterr().out

@@ -123,6 +123,7 @@ class Entry:
         self._function = function
         self._versions: dict[tuple[Any, ...], _Version] = {}
         self.compile_seconds = 0.0
+        self.may_optimize = True
 
     def __call__(self, *arguments: Any) -> Any:
         """Call the version for the types of the arguments."""
@@ -147,7 +148,8 @@ class Entry:
 
     def _version(self, types: Types) -> _Version:
         with _ONE_AT_A_TIME:
-            if types not in self._versions or self._versions[types].patience <= 0:
+            version = self._versions.get(types)
+            if version is None or (version.patience <= 0 and self.may_optimize):
                 # Ctrl-C reaches only the main thread. Between two calls of LLVM, it could cause
                 # memory to be freed twice.
                 with ThreadPoolExecutor(1) as thread:

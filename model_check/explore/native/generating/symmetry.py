@@ -13,6 +13,7 @@ import itertools
 import math
 from contextlib import ExitStack
 
+from ionian.model_check.explore.common.contract import MOST_PERMUTATIONS
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
@@ -37,8 +38,6 @@ from ionian.spec.language.types import (
     sorts_of,
 )
 from ionian.spec.quorums import symmetric
-
-MOST_PERMUTATIONS = 50_000
 
 
 def symmetric_sorts(layout: Layout) -> list[SortType]:

@@ -6,6 +6,7 @@
 steps taken since. `draws` has the state of the random generator. `reached_before` has `reached` as
 it was at the beginning of the walk. So the interpreter can repeat the walk. `guide` is that of
 `model_check/explore/interpreted/walk_guide.py`; it is empty for uniform choices.
+`found` has two words for each new state: its fingerprint, and the number of its action plus 1.
 """
 
 from __future__ import annotations
@@ -59,24 +60,35 @@ def arrive(
     tally: Array[Word],
     seen: Array[Word],
     reached: Array[Word],
-) -> bool:
-    """Move to a state and check it. Returns whether the state is new."""
+    found: Array[Hash],
+    action: Word,
+) -> None:
+    """Move to a state and check it. For an initial state, `action` is NONE."""
     for j in range(length):
         row[j] = rows[start + j]
     tail = length - FIXED_WORDS
     tally[TAIL] = tail
     mark = print_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
     slot = place_of(table, 0, table.size, mark, Hash(0), 0)
-    new = table[slot] != mark
-    if new:
+    if table[slot] != mark:
         table[slot] = mark
+        found[2 * tally[KNOWN]] = mark
+        found[2 * tally[KNOWN] + 1] = Hash(action + 1)
         tally[KNOWN] += 1
     bad = check_state(row, 0, tail, notes, seen)
     note_witnesses(seen, reached, tally[LENGTH])
     if bad != NONE:
         notes[STATE_BAD] = 0
         notes[STATE_PROPERTY] = bad
-    return new
+
+
+def add_states(found: Array[Hash], count: Word, table: Array[Hash], new: Array[Word]) -> None:
+    """Enter a batch's states into the table of all batches, and count the new ones by action."""
+    for i in range(count):
+        slot = place_of(table, 0, table.size, found[2 * i], Hash(0), 0)
+        if table[slot] != found[2 * i]:
+            table[slot] = found[2 * i]
+            new[Word(found[2 * i + 1])] += 1
 
 
 def mark_of_variable(masks: Array[Word], number: Word, rows: Array[Word], start: Word) -> Word:
@@ -189,6 +201,7 @@ def begin(
     reached: Array[Word],
     reached_before: Array[Word],
     guide: Array[Word],
+    found: Array[Hash],
 ) -> None:
     """Begin a walk at a random initial state."""
     tally[WALKS] += 1
@@ -213,6 +226,8 @@ def begin(
         tally,
         seen,
         reached,
+        found,
+        NONE,
     )
 
 
@@ -250,7 +265,7 @@ def take(
     table: Array[Hash],
     notes: Array[Word],
     tally: Array[Word],
-    new: Array[Word],
+    found: Array[Hash],
     seen: Array[Word],
     reached: Array[Word],
 ) -> None:
@@ -269,8 +284,7 @@ def take(
             notes[STEP_BAD] = 0
             notes[STEP_PROPERTY] = bad
             return
-    if arrive(cand, at, length, row, table, notes, tally, seen, reached):
-        new[cand_meta[k] & 255] += 1
+    arrive(cand, at, length, row, table, notes, tally, seen, reached, found, cand_meta[k] & 255)
 
 
 def wander(
@@ -291,7 +305,7 @@ def wander(
     saved: Array[Word],
     enabled: Array[Word],
     moving: Array[Word],
-    new: Array[Word],
+    found: Array[Hash],
     seen: Array[Word],
     reached: Array[Word],
     reached_before: Array[Word],
@@ -332,6 +346,7 @@ def wander(
                 reached,
                 reached_before,
                 guide,
+                found,
             )
         else:
             tail = tally[TAIL]
@@ -361,7 +376,9 @@ def wander(
                 for j in range(moving.size):
                     changing[j] |= moving[j]
                 taken[cand_meta[k] & 255] += 1
-                take(cand, cand_at, cand_meta, k, row, way, table, notes, tally, new, seen, reached)
+                take(
+                    cand, cand_at, cand_meta, k, row, way, table, notes, tally, found, seen, reached
+                )
         if notes[UNDEFINED] != 0:
             return False
     return False

@@ -1,0 +1,164 @@
+"""Random walks that only look for a violation. `corpus_kernel.py` says how they choose steps."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
+from functools import partial
+
+import numpy as np
+
+from ionian.model_check.explore.common.contract import AuditError, Options
+from ionian.model_check.explore.common.time_limit import in_time
+from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.interpreted.shortening import shortened, until_violation
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.generating.actions import BEFORE, define
+from ionian.model_check.explore.native.generating.expressions import Translator
+from ionian.model_check.explore.native.generating.layout import Layout, Slot
+from ionian.model_check.explore.search.program.codegen import Program
+from ionian.model_check.explore.search.program.engine import Batch, Engine, padded
+from ionian.model_check.explore.search.walks import corpus_kernel
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language.types import OptionType, SetType, SortType
+
+_CORPUS_WORDS, _SUCCESSOR_WORDS = 1 << 22, 1 << 18
+WALKER_BYTES = 8 * (_CORPUS_WORDS + _SUCCESSOR_WORDS + corpus_kernel.INDEX_SIZE)
+_MOST_FEATURES = 48
+_FIRST_RESTART = 50_000
+"""After so many walks, the corpus starts anew. Each later one lives a quarter longer."""
+
+
+class _CorpusProgram(Program):
+    loops = (kernel, corpus_kernel)
+
+    def _actions(self, fairness: Fairness | None) -> None:
+        super()._actions(fairness)
+        define(self.writer, "steps_of(action, S, o, n, C, CO, TH, CM, notes, EV)")
+        for number, action in enumerate(self.protocol.ir.actions):
+            call = f"act_{number}_{action.name}(S, o, n, Hash(0), 0, C, CO, TH, CM, notes, EV)"
+            self.writer.when(f"action == {number}", call)
+        self.writer.line("return")
+        define(self.writer, "features_of(S, o, features)")
+        self.writer.line("features[0] = Hash(1)")  # it stays if the spec has only large sets
+        for number, slot in enumerate(_featured(self.layout)):
+            self._write_feature(number, slot)
+        self.writer.line("return")
+
+    def _write_feature(self, number: int, slot: Slot) -> None:
+        """A sum of hashes does not depend on the order of a map's entries."""
+        self.writer.line("total = Hash(0)")
+        keys = [f"k{i}" for i in range(len(slot.variable.keys))]
+        with ExitStack() as loops:
+            for key, sort in zip(keys, slot.variable.keys, strict=True):
+                head = f"for {key} in range({self.layout.size(sort)}):"
+                loops.enter_context(self.writer.block(head))
+            code = Translator(self.writer, BEFORE).entry(BEFORE, slot, keys)
+            match slot.variable.value_type:
+                case SetType():
+                    code = f"count_bits({code})"
+                case OptionType(of=SortType(ordered=False)):
+                    code = f"min(1, {code})"
+            self.writer.line(f"total += mix({code})")
+        self.writer.line(f"features[{number}] = mix(total + Hash({number + 1})) | Hash(1)")
+
+
+def _featured(layout: Layout) -> list[Slot]:
+    """Large sets are left out: nearly every set of messages is rare."""
+    return [slot for slot in layout.slots.values() if slot.form == "fields"][:_MOST_FEATURES]
+
+
+def _steps_of(protocol: Protocol, action: ir.Action, state: State) -> Iterator[tuple[Step, State]]:
+    """The enabled steps of one action. Those of another may be undefined in this state."""
+    with guarded(protocol, f"a parameter of `{action.name}`", state):
+        choices = protocol.choices(action, state)
+    for step in choices:
+        if isinstance(after := outcome(protocol, state, step), State):
+            yield step, after
+
+
+class CorpusEngine(Engine):
+    """The compiled walks of a protocol. The options must have no reductions."""
+
+    program_class = _CorpusProgram
+
+    def __init__(self, protocol: Protocol, options: Options) -> None:
+        super().__init__(protocol, options)
+        with guarded(protocol, "init", None):
+            self.first = options.start or protocol.initial_states()
+        self.first_rows, self.first_at = self.rows_of(self.first)
+
+    def allow_optimizing(self, is_allowed: bool) -> None:
+        """Say whether the compiler may optimize the walks when they have run for a while."""
+        self.code.walk_from_corpus.may_optimize = is_allowed
+
+    def counterexample(self, run: Sequence[int]) -> Trace:
+        """A walk's run under CPython, shortened. Raises AuditError if it has no violation."""
+        protocol, options = self.protocol, self.options
+        state, steps = self.first[run[0]], []
+        for word in run[1:]:
+            position, action = divmod(word, 256)
+            own = list(_steps_of(protocol, protocol.ir.actions[action], state))
+            if position >= len(own):
+                break
+            step, state = own[position]
+            steps.append(step)
+        checks = Checks(protocol, options.properties, options.constraints, options.refinement)
+        whole = until_violation(checks, self.first[run[0]], steps)
+        if whole is None:
+            raise AuditError("the run of a compiled random walk has no violation under CPython")
+        short = in_time(options.max_time, partial(shortened, checks, whole.initial, steps))
+        return short if short and all(map(checks.expands, short.states[:-1])) else whole
+
+
+class CorpusWalker:
+    """One thread's walks, with a corpus of their own."""
+
+    def __init__(self, engine: CorpusEngine, seed: int) -> None:
+        self.engine, self.walks = engine, 0
+        self._chance, self._draws = random.Random(seed), padded(1).view(np.uint64)
+        self._draws[0] = self._chance.getrandbits(64)
+        longest = int(np.diff(engine.first_at).max())
+        longest += corpus_kernel.LONGEST_TAIL if engine.layout.tagged else 0
+        features = max(1, len(_featured(engine.layout)))
+        self._walk = padded(corpus_kernel.ROW + longest)
+        self._corpus = np.zeros(_CORPUS_WORDS + len(self._walk), np.int64)
+        self._index = np.zeros(corpus_kernel.INDEX_SIZE, np.int64)
+        self._features = padded(2 * features).view(np.uint64)
+        self._weights, self._batch = padded(len(engine.actions)), Batch(_SUCCESSOR_WORDS, 1 << 13)
+        self._notes, self._tries = engine.notes_of_its_own(), engine.tries_of_its_own()
+        self._witnesses = np.ones(len(engine.program.witnesses), np.int64)  # none is wanted
+        self._lifetime = self._restart_at = _FIRST_RESTART
+        engine.clear(self._notes)
+
+    def walk(self, walks: int) -> list[int] | None:
+        """Take some walks. Returns the run of the first one that ends in a violation."""
+        if self.walks >= self._restart_at:
+            self._index[:] = 0
+            self._lifetime += self._lifetime // 4
+            self._restart_at = self.walks + self._lifetime
+        self.walks += walks
+        self._load_first_state()
+        b, depth = self._batch, corpus_kernel.LONGEST_RUN
+        if self.engine.options.max_depth is not None:
+            depth = min(depth, self.engine.options.max_depth)
+        is_violated = self.engine.code.walk_from_corpus(
+            self._walk, self._corpus, self._index, self._features, self._weights,
+            b.cand, b.cand_at, b.cand_tail, b.cand_meta, self._notes, self._tries,
+            self._witnesses, self._draws, depth, walks,
+        )  # fmt: skip
+        run = self._walk[corpus_kernel.RUN :][: 1 + self._walk[corpus_kernel.DEPTH]]
+        return list(map(int, run)) if is_violated else None
+
+    def _load_first_state(self) -> None:
+        engine = self.engine
+        number = self._chance.randrange(len(engine.first))
+        row = engine.first_rows[engine.first_at[number] : engine.first_at[number + 1]]
+        self._walk[corpus_kernel.DEPTH] = 0
+        self._walk[corpus_kernel.RUN] = number
+        self._walk[corpus_kernel.ROW_LENGTH] = len(row)
+        self._walk[corpus_kernel.ROW :][: len(row)] = row
