@@ -15,6 +15,7 @@ Targets and comparisons with an earlier release are only printed:
 
 - `diagrams.py`, with `against_release.py`: searches over diagrams, beside those over single states.
 - `certificates.py`: `check` with and without certification.
+- `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
 - `in_turns.py`: the cores and `refine impl`.
 
 Also in this folder:

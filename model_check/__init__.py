@@ -7,6 +7,8 @@
 - `study`: why does a property hold, and in which order do its lemmas fall? It uses `prove`.
 - `bounded`: is there a violation within N steps? Are the invariants inductive in a small cluster?
 - `explore`: which states can a small cluster reach, and does a property fail in one?
+- `checking`, `liveness`, `rule_removal`, `simulation`: `check` and `refine`, temporal properties,
+  `break` and `simulate`. They use `explore`.
 - `traces`: did an implementation follow the rules of Raft?
 - `histories`: are the answers to clients linearizable?
 - `tla`: the spec as a TLA+ module.

@@ -1,1 +1,10 @@
-"""`check` and `refine`."""
+"""`check` and `refine`: each turns its arguments into a request for `../explore/pipeline.py`.
+
+**Refinement** (`refine.py`). The mapping gives an abstract state for each state. A step is allowed
+if both abstract states are equal, or if the abstract protocol has a step from the first to the
+second. The abstract protocol's own actions decide that, and nothing else is assumed of it.
+
+- `check.py`: safety and liveness at one scope.
+- `thorough.py`: the check of all scopes that a spec declares for its rules.
+- `state_graph.py`: the states as a networkx graph.
+"""

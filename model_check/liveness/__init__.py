@@ -43,10 +43,12 @@ times as long as its safety.
 **What is given up.** Symmetry and partial-order reduction would merge or drop loops, and a depth
 limit or a constraint would cut them. After a reduced search, liveness gets a second search without
 reductions. A bounded search does not check liveness, and its verdict names the properties.
+A second search is also needed if the safety properties read more history than the temporal ones.
 
 Also in this folder:
 
 - `check.py`: checks the temporal properties of a protocol.
-- `wanted.py`: says which of them a search checks.
+- `with_safety.py`: decides whether safety and liveness share a search, and combines their results.
+- `compiled_graph.py`: the compiled search that keeps the graph.
 - `cycles.py`: algorithms on graphs.
 """

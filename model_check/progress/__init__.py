@@ -9,7 +9,7 @@ from there to the goal. Z3 proves each claim. The prover of safety proves each l
 used, and that every action has a value.
 
 **Sizes.** An unordered sort is finite. An ordered sort is the natural numbers, or the first few of
-them. At the last one, a step with `x + 1` counts as possible, as it does in `explore/liveness`.
+them. At the last one, a step with `x + 1` counts as possible, as it does in `../liveness`.
 
 Also in this folder:
 

@@ -1,6 +1,6 @@
 """Tests theorems in one scope, without their proofs: all fair runs, or a sample if it is large.
 
-The search for fair loops is that of `explore/liveness`. But here fairness and the forbidden steps
+The search for fair loops is that of `../liveness`. But here fairness and the forbidden steps
 depend on the state and on the theorem's parameters, so CPython does the work.
 """
 

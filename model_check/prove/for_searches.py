@@ -1,5 +1,6 @@
-"""Proves the properties that a search would rather not evaluate (`explore/settling.py`).
+"""Proves the properties that a search would rather not evaluate.
 
+`explore/prepare/decided_properties.py` chooses them.
 Each invariant is either proved here or checked by the search. So each may be assumed before a step.
 The search also shows that the actions have a value.
 """

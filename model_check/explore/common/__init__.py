@@ -1,1 +1,14 @@
-"""What all stages share: the options and outcomes of a search, and its limits."""
+"""What all stages share.
+
+- `stages.py`: the request, the entries of the list, and the interface of a search.
+- `contract.py`: the options and the outcome of a search, and the order of its states.
+- `certificate.py`: the inductive invariant that a search hands to the checker.
+- `time_limit.py`, `memory.py`: make `--max-time` and `--max-memory` bind.
+- `cost.py`, `estimate.py`: the work of one state, and the expected number of states.
+- `ladder.py`: the scopes that a spec declares for its rules.
+- `temporal.py`: the temporal properties that some options ask for.
+- `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
+- `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.
+- `ir_copies.py`: copies parts of the IR, with values in place of names.
+- `numbers.py`: the type of an array that both engines work on.
+"""

@@ -1,1 +1,8 @@
-"""Runs a spec under CPython. This defines what the spec means."""
+"""Runs a spec under CPython. This defines what the spec means.
+
+- `checks.py`: evaluates properties and refinement mappings.
+- `permutations.py`: renames nodes and values, for symmetry.
+- `random_walks.py`: seeded walks. `walk_guide.py` steers them to rare actions and values.
+- `shortening.py`: takes needless steps out of a counterexample.
+- `cross_check.py`: the short search before a solver's green verdict.
+"""

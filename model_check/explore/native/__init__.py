@@ -1,4 +1,4 @@
-"""The native explorer: turns a protocol at a scope into a Python program, which LLVM compiles.
+"""The native engine: turns a protocol at a scope into a Python program, which LLVM compiles.
 
 `ionian check SPEC --print-code` shows the program.
 
@@ -6,45 +6,15 @@
    in one word, with up to 504 in several. Members of larger sets are sorted words at the end of the
    row, its *tail*. An action that builds such a set anew first collects the members elsewhere,
    because they may depend on the old ones.
-2. `codegen.py` writes the program: a function for each action, the properties, the fingerprint, and
-   the loops of the search. A guard moves up to the outermost loop that binds what it reads, but
+2. `actions.py`, `properties.py` and `symmetry.py` write a function for each action and property,
+   and the fingerprint. A guard moves up to the outermost loop that binds what it reads, but
    never above an earlier guard. A guard that may have no value never moves above a set that may be
    empty, because CPython would not evaluate it there. The state is copied at the first effect, so
    an action that its first guards forbid copies nothing. `rewrites.py` turns quantified formulas
    into equal ones that are faster.
-3. `search_kernel.py` takes up to 65,536 states at a time, for at most half a second, because
-   meanwhile nothing handles Ctrl-C. Its workers *expand* the states and keep successors that are
-   not in the table. They *claim* the fingerprints, each worker in its own part of the table. They
-   *absorb* the new states, whose invariants they check. A single worker claims while it expands.
-4. `explorer.py` keeps the fingerprints of all states, two small numbers for each as a link to its
-   parent, and the rows of two levels only. `on_disk.py` keeps all of these on disk, if asked to
-   (`--save`).
 
 If an expression has no value, the program notes the place and goes on within bounds. The
-interpreter repeats the slice and words the error. Random walks use the same splitmix64 generator as
-the interpreter. They count distinct states by fingerprint, but check every state and step that they
-visit. So a collision can only make the count too small.
-
-**So that results do not depend on timing**
-- Each worker enters its part of the table in order. So the first of equal states wins, without
-  locks.
-- States are numbered breadth-first. A state's link is the number of its children and its position
-  among its parent's successors. Sums of these find the parent: 4 bytes a state.
-
-**So that it is fast**
-- Removed rules and chosen properties are bit masks at run time, so one program in the cache serves
-  them all. Constraints are compiled only if named.
-- Each worker remembers what it found in a slice. Two thirds of the duplicates came from one worker:
-  for Paxos with 4 ballots, 8.6 million fingerprints are claimed instead of 24.4 million.
-- The table is larger than the caches, so the places for a batch of fingerprints are fetched before
-  the first is decided on.
-- Places in the table rise with the fingerprint. So growing is one sweep through memory, and a large
-  table can grow by a quarter.
-- Steps that change nothing are checked once a state and never looked up. If messages never
-  disappear, most steps are of this kind.
-- Symmetry takes the least fingerprint among a state's permutations. It sorts the elements by
-  signatures, and permutes only ties. The least one is hashed once more: it is near 0, and the table
-  would fill up at one end.
+interpreter repeats the slice and words the error.
 
 **So that it compiles soon**
 - `lowering.py` writes LLVM's code straight from the program's syntax tree. The plain alternative is
@@ -57,17 +27,7 @@ visit. So a collision can only make the count too small.
 warning. Symmetry tries at most 50,000 permutations, and is rejected if the quorum system tells
 elements apart.
 
-**Memory.** Up to 4,194,304 places the table is at most half full, for speed. A larger one grows by
-a quarter when it is 0.84 full, so a state takes at most 16 bytes with its links. Two levels of rows
-come on top. The old table gives its memory back while the new one fills. `--max-memory` limits the
-whole process, with Python and the compiler: before each slice, the search adds what the slice may
-need, and ends as INCONCLUSIVE if that is too much.
-
-Each of these parts imports only from those after it:
-
-- `choice.py`: chooses the explorer.
-- `boxes/`, `covering/`, `diagrams_for_paxos/`: three searches that have their own loops.
-- `searching/`: breadth-first searches and random walks.
-- `generating/` writes the program, and `storing/` keeps the states.
-- `compiling/`: the compiler, and the loops that it compiles.
+`generating/` writes the functions, and `compiling/` compiles them. `kernel_types.py` has `Word`,
+`Hash` and `Array`, the types of compiled functions. The searches and the certificate's checker each
+add their own loops.
 """

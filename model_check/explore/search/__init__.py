@@ -1,1 +1,25 @@
-"""The third stage: the searches."""
+"""The third stage: the searches. All have the interface `Search` of `../common/stages.py`.
+
+- `stage.py`: runs one entry of the list. `endings.py` says how it has ended.
+- `compiled_searches.py`, `interpreted_searches.py`: one short function for each search.
+
+| search | what it keeps |
+|---|---|
+| `interpreter.py` | whole states, under CPython: slow and exact |
+| `breadth_first/` | a fingerprint of each state, in memory or on disk |
+| `covering/` | only the states that no other state exceeds in messages |
+| `boxes/` | a set of local states for each node |
+| `diagrams/` | sets of states, as decision diagrams |
+| `distributed/` | fingerprints or boxes, on many machines |
+
+The first two search in the same order (`../common/contract.py`), count the same things, and report
+the first violation in this order. So every figure of a run is the same in both, for any number of
+workers. Tests compare them on the shipped protocols and on random ones. Covering, boxes and
+diagrams have orders of their own.
+
+- `walks/`: random walks, for `simulate` and beside a long search.
+- `program/`: the compiled program of a search. `program_source.py` shows its text.
+- `storing/`: tables of fingerprints, and saved searches.
+- `earlier_edge.py`: the steps that a saved search of an earlier release may lack.
+- `audit/`: CPython repeats a sample of each search before HOLDS.
+"""

@@ -161,3 +161,9 @@ def test_the_time_limit_ends_a_single_long_walk(engine, load_spec, capsys):
     options = f"--engine {engine} --walks 1 --steps {10**12} --max-time 0.1"
     assert run(["simulate", load_spec(CLIMB).__file__, *options.split()]) == 3
     assert "time limit of 0.1 s" in capsys.readouterr().out
+
+
+def test_the_counterexample_is_shortened(load_spec):
+    protocol = load_spec(CLIMB.replace("return True", "return self.at < 4")).Climb()
+    found = simulate(protocol, engine="interpreter", uniform=True)
+    assert len(found.trace.steps) == 4 < len(found.violation.path) - 1

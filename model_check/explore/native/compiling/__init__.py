@@ -2,9 +2,9 @@
 
 - `lowering.py`: translates a small part of Python to LLVM's code. It does the statements, and uses
   `expressions.py` and `instructions.py`. `signatures.py` checks the annotations.
+  `definitions.py` is the interface between statements and expressions.
 - `compiler.py`: makes machine code, and calls it. `identity.py` names that code in the cache.
 - `runtime.py`, `orders.py`: hashing, tails of rows, and permutations.
 - `pages.py`: reserves the memory of a heap.
 - `kernel.py`: the buffers and the functions that all loops share.
-- `search_kernel.py`, `wide_kernel.py`, `walk_kernel.py`: the loops of searches and of random walks.
 """

@@ -8,7 +8,6 @@ computed to be visited, counted or sent.
 The new IR has the same steps in the same order. CPython still runs the spec as it was written, so
 the audit and each counterexample test this rewriting, too.
 
-- `copying.py`: copies parts of the IR, with values in place of names.
 - `sets.py`: rewrites expressions.
 - `steps.py`: rewrites statements, and makes the protocol for a search.
 """

@@ -36,9 +36,10 @@ one differs only by having more messages. It also accepts guards that ask for me
 
 **Properties over messages** keep all this if more messages cannot mend a violation (`findings.py`).
 Further tables keep a message alive while a property may need it (`watching.py`). `message_sets.py`
-names the lines that cost a set its reductions. `../settling.py` tries to decide such properties.
+names the lines that cost a set its reductions.
+`../decided_properties.py` tries to decide such properties.
 
-**Boxes** build on covering (`../native/boxes/`). `locality.py` finds whether a spec allows them.
+**Boxes** build on covering (`search/boxes/`). `locality.py` finds whether a spec allows them.
 
 **Counterexamples** are real. CPython takes the same steps again, with all messages. But they may
 send more than they need, so only a search without `--eager` promises the shortest one. A depth

@@ -1,6 +1,6 @@
 """Finds in the IR which node owns each step, and how many nodes each property relates.
 
-This is the premise of the search over boxes (`../native/boxes/`). A variable is *local* if its
+This is the premise of the search over boxes (`search/boxes/`). A variable is *local* if its
 first key is a node, and *shared* if it is neither local nor a set of messages.
 """
 

@@ -6,7 +6,7 @@ depend on the number of workers. Work is counted, not timed, so an audit is repe
 - `sample.py`: picks the states, and keeps the budget.
 - `reference.py`: what CPython says about a state: its steps and its properties.
 - `compiled.py`: compares that with what the machine code of the search says
-  (`native/searching/probe.py`).
+  (`../breadth_first/probe.py`).
 - `search.py`: what follows a search of any engine. A certified verdict trusts the generated code of
   the checker, so the audit compares that code with CPython.
 - `reductions.py`: without a certificate, tests what symmetry and `--eager` assume.
@@ -15,5 +15,5 @@ After a disagreement, the verdict is never green. A short search by the interpre
 reductions, looks for a violation to show. If it finds none, the result is an internal error.
 
 **What the audit cannot see**: a fault that shows only in states outside the sample. If one state
-would take CPython too long (`../cost.py`), there is no audit, and the verdict says so.
+would take CPython too long (`common/cost.py`), there is no audit, and the verdict says so.
 """

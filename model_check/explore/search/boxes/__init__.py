@@ -9,9 +9,9 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
-**The premise** follows from the IR (`../../reduction/locality.py`, `premise.py`). Each action
+**The premise** follows from the IR (`prepare/reduction/locality.py`, `premise.py`). Each action
 changes at most one node, and needs at most one message. The messages are those of covering
-(`../../reduction/covering.py`): a state with more of them can do all that a state with fewer can,
+(`prepare/reduction/covering.py`): a state with more of them can do all that a state with fewer can,
 and violates as much. A property that reads messages gets all those of the box.
 
 **Why no state is lost.** A certified verdict does not rest on this argument.

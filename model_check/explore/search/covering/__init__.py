@@ -1,4 +1,4 @@
-"""The native search with covering. `explore/reduction/covering.py` says why it is sound.
+"""The native search with covering. `prepare/reduction/covering.py` says why it is sound.
 
 The search takes only the steps that change a core. It keeps whole rows and compares them in
 full, so no collision can hide a state. A *round* takes some states through two phases:

@@ -20,6 +20,6 @@ They only move, between neighbours, when the parts are uneven (`give`, `take`).
 any `Fleet`; `on_ray.py` is the one for Ray.
 
 If the search is saved, each worker writes its own files of a checkpoint
-(`native/storing/saved.py`), and may forget old fingerprints as one machine does. Otherwise the loop
+(`../storing/saved.py`), and may forget old fingerprints as one machine does. Otherwise the loop
 keeps the links of all states, 4 bytes each.
 """

@@ -1,4 +1,4 @@
-"""Lets the workers of a fleet do the tasks of a search over boxes (`../native/boxes/crew.py`)."""
+"""Lets the workers of a fleet do the tasks of a search over boxes (`../boxes/crew.py`)."""
 
 from __future__ import annotations
 

@@ -1,1 +1,8 @@
-"""The compiled program of a search."""
+"""The compiled program of a search: the spec's functions, its reductions, and the loops.
+
+- `engine.py`: a protocol with its compiled program.
+- `codegen.py`: puts the program together from the parts that `../../native/generating/` writes.
+- `dead_messages.py`: the code that drops dead messages.
+- `doubtful_ends.py`: the states in which CPython tells a deadlock from an end of the scope.
+- `search_kernel.py`, `wide_kernel.py`, `walk_kernel.py`: the loops of searches and of seeded walks.
+"""

@@ -1,1 +1,14 @@
-"""Random walks in compiled code."""
+"""Random walks in compiled code. They find violations, and never show that there are none.
+
+The walks of `simulate` take the same steps as the interpreter, with the same splitmix64 generator.
+They count distinct states by fingerprint, but check every state and step that they visit. So a
+collision can only make the count too small.
+
+- `compiled.py`: runs the batches of a seed on all threads. `batch.py` is one of them.
+
+The walks beside a search count nothing, and need not agree with the interpreter. So they can
+compute one action at a time, and start from stored states. They use no reduction.
+
+- `beside_search.py`: takes turns with a search. `time_share.py` says for how long.
+- `corpus.py`, `corpus_kernel.py`: the walks, and the way back to a run under CPython.
+"""
