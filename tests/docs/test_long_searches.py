@@ -22,7 +22,7 @@ def test_the_commands(
     assert run(command.split()[1:]) == 3
     printed = capsys.readouterr().out
     shown = shown.partition("\n\n")[0].replace("\n    ", "\n")
-    verdict, next_step = shown.splitlines()[0], shown.partition("\nnext:")[2]
+    verdict, next_step = shown.partition("\nestimate:")[0], shown.partition("\nnext:")[2]
     assert f"\n{verdict}\nestimate: " in printed, "its figures depend on the machine"
     assert printed.endswith(f"\nnext:{next_step}\n")
     going_on = (
