@@ -44,11 +44,14 @@ def test_the_abstract_state_is_that_of_d62713c0():
     from conformance.paxos import PaxosCluster
     from conformance.raft import RaftCluster
 
-    raft, paxos = RaftCluster(nodes=3, seed=0), PaxosCluster(nodes=3, seed=0)
-    paxos.propose(1, b"a")
-    for cluster in 40 * [raft, paxos]:
-        cluster.tick(1)
-        cluster.talk([1, 2])
+    def state_after_talks(cluster):
+        for _ in range(40):
+            cluster.tick(1)
+            cluster.talk([1, 2])
+        return cluster.checker.abstract_state()
+
     nodes = (False, 0, 0, False), (False, 1, 1, False), (True, 1, 1, False)
-    assert raft.checker.abstract_state() == (*nodes, False)
-    assert paxos.checker.abstract_state() == ((0, False, True), (0, True, True), 0, 1)
+    assert state_after_talks(RaftCluster(nodes=3, seed=0)) == (*nodes, False)
+    paxos = PaxosCluster(nodes=3, seed=0)
+    paxos.propose(1, b"a")
+    assert state_after_talks(paxos) == ((0, False, True), (0, True, True), 0, 1)
