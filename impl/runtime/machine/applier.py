@@ -14,6 +14,7 @@ from functools import partial
 from types import GeneratorType
 from typing import Any, TypeAlias
 
+from ionian.impl.runtime.machine.entries import WITH_DEFAULTS
 from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
 from ionian.impl.runtime.machine.lookahead import Lookahead
 from ionian.impl.runtime.machine.reading import READING
@@ -70,7 +71,8 @@ class Applier:
         """Queue the next committed entry, even if it is empty."""
         self._queue.append(entry)
         self.queued_bytes += len(entry)
-        self.lookahead.add(entry)
+        if entry.startswith(WITH_DEFAULTS):
+            self.lookahead.add(entry)
 
     def then(self, work: Callable[[], object]) -> None:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""

@@ -23,7 +23,7 @@ _VERSIONED = b"\xc1"
 _IS_SECOND = 1 << 63
 UNSTATED = 0
 _LOWEST_ID = -(1 << 63)
-_WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
+WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
 """How an entry of defaults begins: its version, an array of 7, and the first byte of its id."""
 
 
@@ -103,7 +103,7 @@ def with_defaults(defaults: dict[str, bytes]) -> bytes:
 
 def defaults_in(entry: bytes) -> dict[str, bytes] | None:
     """The defaults that an entry records, if any."""
-    return decode_batch(entry).baseline if entry.startswith(_WITH_DEFAULTS) else None
+    return decode_batch(entry).baseline if entry.startswith(WITH_DEFAULTS) else None
 
 
 def name(index: int, entry: bytes) -> str:

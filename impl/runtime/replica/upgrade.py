@@ -56,6 +56,7 @@ class Upgrade:
         self._caught_up_at: int | None = None
         """An index that includes all that was committed before this start."""
         self._checked_index = 0
+        self._has_unrecorded = False
         self._is_reading = False
         self._proposed: tuple[int, bytes] | None = None
         """The last proposal, after its term."""
@@ -68,7 +69,7 @@ class Upgrade:
             self._proposed = None
         if self._node.leader is not None and not self._hearing.problem(self._node.leader):
             self._readers.look()  # from now on, a member that has started can catch up
-        self.is_busy = self.is_busy or bool(self._defaults.unrecorded())
+        self.is_busy = self.is_busy or self._has_unrecorded
 
     def proceed(self) -> None:
         """Take the next step."""
@@ -130,6 +131,7 @@ class Upgrade:
 
     def _record_defaults(self) -> None:
         unrecorded = self._defaults.unrecorded()
+        self._has_unrecorded = bool(unrecorded)
         if not unrecorded:
             return
         if not self._readers.can_record():
