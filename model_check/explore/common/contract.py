@@ -141,6 +141,8 @@ class Options:
     """Whether a search that drops messages must produce a certificate (`explore/certify`)."""
     keeps_dead_messages: bool = False
     """For the search that follows a rejected certificate."""
+    with_counts: bool = True
+    """Whether guards may count messages. They may not in a search that version 0.4 has saved."""
 
 
 def unreduced(options: Options) -> Options:

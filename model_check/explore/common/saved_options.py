@@ -24,6 +24,12 @@ def is_as_written(save: Save) -> bool:
     return bool(asked) and not asked.get("respelled")
 
 
+def lacks_counts(save: Save) -> bool:
+    """Whether a folder has a search that is older than `Options.with_counts`."""
+    asked = asked_of(save)
+    return bool(asked) and not asked.get("with counts")
+
+
 def read_checked(path: Path) -> dict[str, Any] | None:
     """A JSON file with a checksum; None if the file is missing or damaged."""
     try:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from ionian.model_check.explore.common.contract import ENGINES, FLEETS, Options
 from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.common.ladder import Ladder
-from ionian.model_check.explore.common.saved_options import is_as_written
+from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties
@@ -52,6 +52,7 @@ def prepare(request: Request) -> Prepared:
         certify=not why_not_certified(request),
         audit=is_affordable(protocol, options),
         as_written=save is not None and save.resume and is_as_written(save),
+        with_counts=not (save is not None and save.resume and lacks_counts(save)),
     )
     warnings = tuple(_lost_sets(protocol, options)) if options.eager else ()
     for warning in warnings:

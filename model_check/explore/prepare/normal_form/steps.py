@@ -12,7 +12,7 @@ from ionian.model_check.explore.prepare.normal_form.sets import Sets, Source, jo
 from ionian.model_check.shared.running.history import without_history
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.edge.inlining import with_parts
-from ionian.spec.language.types import BOOL, SetType
+from ionian.spec.language.types import BOOL, INT, SetType
 
 Body = tuple[ir.Statement, ...]
 
@@ -20,13 +20,15 @@ Body = tuple[ir.Statement, ...]
 def searched(protocol: Protocol, options: Options) -> Protocol:
     """The protocol as the engines of a search get it: respelled, and without ignored history."""
     smaller = without_history(protocol, options.ignored)
-    return smaller if options.as_written else respelled(smaller, options.cover)
+    return smaller if options.as_written else respelled(smaller, options.cover, options.with_counts)
 
 
-def respelled(protocol: Protocol, cover: bool = False) -> Protocol:
+def respelled(protocol: Protocol, cover: bool = False, with_counts: bool = True) -> Protocol:
     """The protocol with the new IR. It is the same object if there is nothing to rewrite."""
     spec, sets = protocol.ir, Sets(protocol.context.sizes)
-    actions = tuple(_Action(sets, action, cover).rewritten() for action in spec.actions)
+    actions = tuple(
+        _Action(sets, action, cover, with_counts).rewritten() for action in spec.actions
+    )
     properties = tuple(with_parts(claim, sets.rewritten) for claim in spec.properties)
     if (actions, properties) == (spec.actions, spec.properties):
         return protocol
@@ -36,7 +38,8 @@ def respelled(protocol: Protocol, cover: bool = False) -> Protocol:
 class _Action:
     """Rewrites one action, statement by statement."""
 
-    def __init__(self, sets: Sets, action: ir.Action, cover: bool) -> None:
+    def __init__(self, sets: Sets, action: ir.Action, cover: bool, with_counts: bool) -> None:
+        self.in_guards = (BOOL, INT) if with_counts else (BOOL,)
         self.sets, self.copier, self.action, self.cover = sets, sets.copier, action, cover
         self.changed: set[str] = set()
         """The variables that the statements so far may have changed."""
@@ -113,7 +116,7 @@ class _Action:
     def _into_guards(self, let: ir.Let, rest: Body) -> Body | None:
         """Covering must see that a name such as `voters` only asks for messages in a guard."""
         value = let.value
-        if not self.cover or not (value.type == BOOL or isinstance(value.type, SetType)):
+        if not self.cover or not (value.type in self.in_guards or isinstance(value.type, SetType)):
             return None
         asks = any(isinstance(x, ir.Read) and self.sets.is_large(x.type) for x in ir.walk(value))
         if not asks or not is_total(value) or _read(value) & _changed_before_use(rest, let.name):

@@ -32,7 +32,7 @@ states that differ only in dead messages have the same future, so one of them st
 **Covering** (`covering.py`) uses the same order of states once more: a state is left out if a kept
 one differs only by having more messages. It also accepts guards that ask for messages in other ways
 (`monotone.py`); a leading `any(...)` counts as a receipt. Its tables of dead messages are cached
-(`cached_tables.py`).
+(`cached_tables.py`). `earlier_guards.py` serves the saved searches of version 0.4.
 
 **Properties over messages** keep all this if more messages cannot mend a violation (`findings.py`).
 Further tables keep a message alive while a property may need it (`watching.py`). `message_sets.py`

@@ -26,6 +26,12 @@ _Loop = ir.Quantifier | ir.SetComprehension | ir.Total
 
 def finding_of(claim: ir.Property) -> ir.Expr:
     """The condition that a search looks for, without helpers and local names."""
+    body = inlined(claim.body)
+    return body if claim.kind == "witness" else negated(body)
+
+
+def inlined(condition: ir.Expr) -> ir.Expr:
+    """A condition without helpers and local names."""
     copier = Copier("f")
 
     def opened(node: Any) -> Any:
@@ -37,8 +43,8 @@ def finding_of(claim: ir.Property) -> ir.Expr:
                 return body if is_total(value) else replace(node, body=body)
         return with_parts(node, opened)
 
-    body: ir.Expr = opened(claim.body)
-    return body if claim.kind == "witness" else negated(body)
+    body: ir.Expr = opened(condition)
+    return body
 
 
 def against(e: ir.Expr, rises: bool = True) -> Iterator[ir.Read]:

@@ -37,7 +37,7 @@ class Unsuited(NotLocal):
 
 @dataclass(frozen=True)
 class Owned:
-    """An action that changes at most one node, its `owner`, and needs at most one message."""
+    """An action that changes at most one node, its `owner`."""
 
     action: ir.Action
     owner: Term | None
@@ -48,6 +48,8 @@ class Owned:
     """A joint action without its guards on other nodes, if nothing else reads these nodes."""
     may_be_loose: bool = False
     """Whether `relaxed` may replace the action: the lost guards always have a value."""
+    needs_several: bool = False
+    """Whether one step may need several messages, such as a quorum of replies."""
 
 
 @dataclass(frozen=True)
@@ -117,7 +119,9 @@ class Locality:
             raise Unsuited(f"`{action.name}` may change several nodes", place, instead)
         owner = min(changed or {use.node for use in uses} - {ANY_NODE}, default=None)
         foreign = frozenset(use.variable for use in uses if use.node != owner)
-        owned = Owned(action, owner, self._receives(action), foreign)
+        read = [x for x in ir.walk(action) if isinstance(x, ir.Read) and x.variable in self.sent]
+        several = bool(read) and (len(read) > 1 or not _receives_one(action, read[0].variable))
+        owned = Owned(action, owner, bool(read), foreign, needs_several=several)
         if foreign and owned.receives:
             place = _own_place(action, [use.place for use in uses if use.node != owner])
             instead = "put what the receiver needs into the message, or into its own variables"
@@ -137,19 +141,6 @@ class Locality:
             return owned
         relaxed = replace(action, body=tuple(s for s in action.body if not is_foreign(s)))
         return replace(owned, relaxed=relaxed, may_be_loose=not partial)
-
-    def _receives(self, action: ir.Action) -> bool:
-        """Whether an action reads messages. Raises NotLocal unless one is enough for each step."""
-        found = [x for x in ir.walk(action) if isinstance(x, ir.Read) and x.variable in self.sent]
-        if not found:
-            return False
-        name = found[0].variable
-        is_parameter = any(ranges_over(p, name) for p in action.parameters)
-        if found[1:] or not (is_parameter or any(_asks_for_one(s, name) for s in action.body)):
-            place = _own_place(action, [read.place for read in found])
-            instead = "receive one message in each step, and note it in a variable of the node"
-            raise Unsuited(f"`{action.name}` may need several messages at once", place, instead)
-        return True
 
     def _uses(self, parts: Iterable[object], names: Names) -> Iterator[_Use]:
         """All accesses to local variables, those of helpers included."""
@@ -230,6 +221,12 @@ def _within(body: Sequence[object], outer: Names) -> Names:
         if times[x.name] == 1 and not isinstance(x, ir.Binder):
             names[x.name] = _term(x.value, names)
     return names
+
+
+def _receives_one(action: ir.Action, variable: str) -> bool:
+    """Whether the only read of a set of messages is satisfied by one member."""
+    is_parameter = any(ranges_over(p, variable) for p in action.parameters)
+    return is_parameter or any(_asks_for_one(s, variable) for s in action.body)
 
 
 def _asks_for_one(statement: ir.Statement, variable: str) -> bool:

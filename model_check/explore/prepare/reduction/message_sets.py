@@ -44,7 +44,7 @@ def evaluated(spec: ir.ProtocolIR, options: Options) -> list[ir.Property]:
 def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
     """All that keeps a variable from being a set of messages."""
     for action in spec.actions:
-        yield from _in_action(action, options.cover)
+        yield from _in_action(action, options)
     # A set that no step receives is a record of the past. It stays a part of the state.
     watchable = frozenset[str]() if options.as_written else received_sets(spec)
     claims = evaluated(spec, options)
@@ -60,14 +60,16 @@ def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
             yield Hindrance(name, mapping.place, f"`{mapping.name}` reads it", instead)
 
 
-def _in_action(action: ir.Action, cover: bool) -> Iterator[Hindrance]:
+def _in_action(action: ir.Action, options: Options) -> Iterator[Hindrance]:
     for item in ir.walk(action):
         if isinstance(item, ir.Store | ir.Remove):
             found = f"`{action.name}` may take messages out of it"
             instead = f"only add them, with `self.{item.variable} |= {{m}}`; none has to arrive"
             yield Hindrance(item.variable, item.place, found, instead)
     for statement in action.body:
-        names = other_reads((statement,)) if cover else ir.reads(statement)
+        names = (
+            other_reads((statement,), options.with_counts) if options.cover else ir.reads(statement)
+        )
         for read in (x for x in _reads_in(statement) if x.variable in names):
             found = f"`{action.name}` may depend on the absence of a message"
             instead = (

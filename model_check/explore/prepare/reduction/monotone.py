@@ -1,16 +1,21 @@
 """Finds the guards that more messages can never make false.
 
 Such a guard asks for messages, and never for their absence: `any(... for m in self.votes)`,
-`Vote(n) in self.votes`, or a quorum of senders. Covering allows these guards on sets of messages.
+`Vote(n) in self.votes`, a quorum of senders, or `2 * len(senders) > len(Node)`. Covering allows
+these guards on sets of messages. The rules are those for properties (`findings.against`).
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
+from ionian.model_check.explore.prepare.reduction.earlier_guards import unless_rising
+from ionian.model_check.explore.prepare.reduction.findings import against, inlined
 from ionian.spec.language import ir
+from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.ir import reads
-from ionian.spec.language.types import SetType
+from ionian.spec.language.types import SetType, SortType
 
 
 def growing_sets(spec: ir.ProtocolIR) -> frozenset[str]:
@@ -20,56 +25,45 @@ def growing_sets(spec: ir.ProtocolIR) -> frozenset[str]:
     return frozenset(v.name for v in spec.variables if isinstance(v.type, SetType)) - changed
 
 
-def other_reads(statements: tuple[ir.Statement, ...]) -> set[str]:
+def other_reads(statements: tuple[ir.Statement, ...], with_counts: bool = True) -> set[str]:
     """The variables that some statements read in another way than by asking for members."""
     found: set[str] = set()
     for statement in statements:
-        if isinstance(statement, ir.Require) and _total(statement):
-            found |= _unless_rising(statement.condition)
-        else:
+        if not isinstance(statement, ir.Require) or not _total(statement):
             found |= reads(statement)
+        elif with_counts:
+            found |= {read.variable for read in against(_simpler(inlined(statement.condition)))}
+        else:
+            found |= unless_rising(statement.condition)
     return found
+
+
+def _simpler(node: Any) -> Any:
+    """An expression that rises and falls like another one, in the forms that `against` knows."""
+    node = with_parts(node, _simpler)
+    match node:
+        case ir.Arithmetic(operator="//"):
+            return replace(node, operator="+")  # the divisor is positive, and reads no variable
+        case ir.Compare(operator="==") if _is_upper_limit(node.right, node.left):
+            return replace(node, operator=">=")
+        case ir.Compare(operator="==") if _is_upper_limit(node.left, node.right):
+            return replace(node, operator="<=")
+    return node
+
+
+def _is_upper_limit(limit: ir.Expr, value: ir.Expr) -> bool:
+    """Whether a limit is `set(Node)` for a set of nodes, or `len(Node)` for its size."""
+    match limit:
+        case ir.SortSize(of=SortType(ordered=False) as sort):
+            return isinstance(value, ir.Size) and value.of.type == SetType(sort)
+        case ir.SetComprehension(element=ir.Name(type=SortType(ordered=False)) as each):
+            return limit.binders == (ir.Binder(each.name, each.type, ir.SortDomain(each.type)),)
+    return False
 
 
 def _total(node: object) -> bool:
     """Whether evaluation always gives a value. If not, a further message could cause an error."""
     return not ir.may_lack_value(node) and not ir.may_leave_scope(node)
-
-
-def _unless_rising(*parts: ir.Expr) -> set[str]:
-    """The variables whose growth may make a condition false, or a set smaller."""
-    found: set[str] = set()
-    for part in parts:
-        match part:
-            case ir.Read(keys=()):
-                pass
-            case ir.Junction(operands=operands):
-                found |= _unless_rising(*operands)
-            case ir.Member(element=element, set=members):
-                found |= reads(element) | _unless_rising(members)
-            case ir.Quantifier(operator="any", binders=binders, body=body):
-                found |= _unless_more(binders) | _unless_rising(body)
-            case ir.Quantifier(operator="all", binders=binders, body=body):
-                found |= reads(*binders) | _unless_rising(body)
-            case ir.SetComprehension(element=element, binders=binders):
-                found |= reads(element) | _unless_more(binders)
-            case ir.IsQuorum(members=members):
-                found |= _unless_rising(members)
-            case ir.Call(helper=helper, arguments=arguments):
-                found |= reads(*arguments) | _unless_rising(helper.body)
-            case _:
-                found |= reads(part)
-    return found
-
-
-def _unless_more(binders: tuple[ir.Binder, ...]) -> set[str]:
-    """The variables whose growth may take a choice from these binders."""
-    found: set[str] = set()
-    for binder in binders:
-        domain = binder.domain
-        found |= _unless_rising(domain.set) if isinstance(domain, ir.SetDomain) else reads(domain)
-        found |= _unless_rising(*binder.filters)
-    return found
 
 
 def as_receipt(action: ir.Action, variable: str) -> ir.Action:

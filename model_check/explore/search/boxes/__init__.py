@@ -9,9 +9,10 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
-**The premise** follows from the IR (`prepare/reduction/locality.py`, `premise.py`). Each action
-changes at most one node, and needs at most one message. The messages are those of covering
-(`prepare/reduction/covering.py`): a state with more of them can do all that a state with fewer can,
+**The premise** follows from the IR (`../../reduction/locality.py`, `premise.py`). Each action
+changes at most one node, and reads messages or other nodes, but not both. The messages are
+those of covering
+(`../../reduction/covering.py`): a state with more of them can do all that a state with fewer can,
 and violates as much. A property that reads messages gets all those of the box.
 
 **Why no state is lost.** A certified verdict does not rest on this argument.
@@ -25,8 +26,9 @@ has no effect, and it still covers afterwards.
    covered at the time, so each chain of covers ends at an expanded box.
 2. The first states are offered.
 3. Let s be a state of an expanded box, and let node n take a step to t. If the step reads no other
-   node, it depends only on n's local state, the shared value and one message. The last closure of n
-   has tried it, unless the message is dead for n. If the step is silent, the same box holds t. If
+   node, it depends only on n's local state, the shared value and some messages. The last closure of
+   n has tried it with the one message that it needs, or else with all that it reads, unless a
+   message is dead for n. If the step is silent, the same box holds t. If
    not, an exit with its label has n's new local state, and keeps the other sets whole. A *joint*
    step is tried for each combination of what it reads of the other nodes. So t is held.
 4. By induction, each reachable state is held. So it is enough to check the expanded boxes.

@@ -112,3 +112,10 @@ def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:
         kinds += names
     writer.line(f"return {_MOST_KINDS}")
     return kinds
+
+
+def kinds_of(sets: set[str], kinds: list[str]) -> int:
+    """As bits: the kinds of the messages in some sets. Sets beyond the limit share the last."""
+    variables = [kind.split()[0] for kind in kinds]
+    found = sum(1 << number for number, name in enumerate(variables) if name in sets)
+    return found if sets <= set(variables) else found | 1 << _MOST_KINDS

@@ -16,7 +16,12 @@ from ionian.model_check.explore.native.generating.properties import call_of
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
 from ionian.model_check.explore.prepare.reduction.locality import Owned, Reach, Term
-from ionian.model_check.explore.search.boxes.fates import fate_tables, write_fates, write_kinds
+from ionian.model_check.explore.search.boxes.fates import (
+    fate_tables,
+    kinds_of,
+    write_fates,
+    write_kinds,
+)
 from ionian.model_check.explore.search.boxes.kernel import answers
 from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
 from ionian.model_check.explore.search.boxes.premise import locality_of
@@ -92,6 +97,12 @@ class BoxProgram(Program):
                 self.writer.when(f"EV[{at}] != 0", f"EV[{at}] = 0", f"flags |= {flag}")
         self.writer.line("return flags")
 
+    @property
+    def counted_kinds(self) -> int:
+        """As bits: the kinds of messages of which a step may need several."""
+        read = ir.reads(*(owned.action for owned in self.locality.actions if owned.needs_several))
+        return kinds_of(read & self.locality.sent, self.kinds)
+
     def joint_group(self, permit: int) -> int:
         """The group that has a joint action with all its guards."""
         return 2 * (len(self.locality.joint) + 1 + permit)
@@ -101,6 +112,7 @@ class BoxProgram(Program):
 
         A *group* is twice a permit, plus 1 for steps that touch shared variables. Receipts follow
         the last permit. They also belong to permit 0, because their guard may be a removed rule.
+        The last group has the steps that may need several messages.
         """
         joint, touches_shared = self.locality.joint, self.locality.touches_shared
         if owned.foreign:
@@ -108,6 +120,8 @@ class BoxProgram(Program):
             forms = [("act", owned.action, [self.joint_group(permit)])]
             if relaxed := owned.relaxed:
                 forms.append(("relaxed", relaxed, [2 * permit + touches_shared(relaxed)]))
+        elif owned.needs_several:
+            forms = [("act", owned.action, [self.joint_group(len(joint) + 1)])]
         else:
             permits = [0, len(joint) + 1] if owned.receives else [0]
             forms = [("act", owned.action, [2 * p + touches_shared(owned.action) for p in permits])]

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.audit.reductions import includes
 from ionian.model_check.explore.search.boxes.kernel import records
-from ionian.model_check.explore.search.boxes.kernel.commands import Command
+from ionian.model_check.explore.search.boxes.kernel.commands import OF_QUORUMS, Command
 from ionian.model_check.explore.search.boxes.kernel.records import (
     STEP_VIEW,
     VIOLATION,
@@ -149,19 +149,19 @@ class Unfolding:
 
     def _moves_of(self, local: int, received: list[int]) -> Iterator[_Move]:
         heap, actions = self.heap, sum(self.actions)
-        for is_shared in range(2):
+        counted = heap.messages(Short.RECEIVED) & heap.messages(Short.COUNTED)
+        for which in (0, 1, OF_QUORUMS) if heap[records.At.COUNTED_KINDS] else (0, 1):
             steps = heap.vector(
-                heap.run(Command.STEPS_OF, local, is_shared, heap[self.box + Box.SHARED])
+                heap.run(Command.STEPS_OF, local, which, heap[self.box + Box.SHARED])
             )
             for word, mask, target, label, flags in steps.reshape(-1, records.Step.SIZE).tolist():
                 enabling = (mask & received[word]) % 2**64 << 64 * word
                 if enabling and target:
                     price, message = min((self.prices.get(m, 0), m) for m in numbers_in(enabling))
+                    needs = counted if which == OF_QUORUMS else 1 << message
                     shared, sends = heap.label(label)
                     action = self.actions[flags & actions]
-                    yield _Move(
-                        local, target, action, 1 << message, sends, shared, 1 + price, flags
-                    )
+                    yield _Move(local, target, action, needs, sends, shared, 1 + price, flags)
 
     # --- Backwards
 
@@ -178,7 +178,7 @@ class Unfolding:
                 return self._taken(self._back(ends, messages))
             for step, after in successors(self.protocol, state):
                 if checks.step(state, after):
-                    few = [0, *(1 << message for message in numbers_in(messages))]
+                    few = [0, *(1 << message for message in numbers_in(messages)), messages]
                     states = ((m, heap.state_of([shared, *ends], m)) for m in few)
                     needed = next(m for m, s in states if self.protocol.attempt(s, step))
                     return [*self._taken(self._back(ends, needed)), step]

@@ -202,6 +202,7 @@ class Heap:
         words[At.MESSAGE_IMAGES] = self._allocate(64 * self.capacity * len(program.orders))
         receipts = (owned.action for owned in locality.actions if owned.receives)
         words[At.HAS_SHARED_RECEIPTS] = any(map(locality.touches_shared, receipts))
+        words[At.COUNTED_KINDS] = program.counted_kinds
         words[Long.MESSAGES + Item.COUNT] = 1 + len(locality.joint)
 
     def _describe_tests(self) -> None:

@@ -184,7 +184,8 @@ class Checkpoints:
                 self._compare(read_checked(about), asked)
                 self._load()
             else:
-                _write(about, {**asked, "version": __version__, "respelled": True})
+                made = {"version": __version__, "respelled": True, "with counts": True}
+                _write(about, {**asked, **made})
         except BaseException:
             self.lock.close()
             raise

@@ -18,6 +18,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
     sort_by_hash,
 )
+from ionian.model_check.explore.search.boxes.kernel.quorum_steps import quorum_steps_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     MOST_ITEMS,
     MOST_WORDS,
@@ -166,6 +167,8 @@ def spread(H: Array[Word], root: Word, stamp: Word) -> Word:
             steps = steps_of(H, H[at], is_shared, Short.RECEIVED)
             if H[steps + Vector.COUNT] != 0:
                 flags |= follow(H, H[at], steps, root, level, stamp)
+        if H[At.COUNTED_KINDS] != 0:
+            flags |= follow(H, H[at], quorum_steps_of(H, H[at]), root, level, stamp)
         at += 1
     return flags
 

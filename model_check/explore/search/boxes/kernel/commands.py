@@ -16,6 +16,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
 )
 from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
+from ionian.model_check.explore.search.boxes.kernel.quorum_steps import quorum_steps_of
 from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Long, Short
 from ionian.model_check.explore.search.boxes.kernel.steps import steps_of, turn_to
 from ionian.model_check.explore.search.boxes.kernel.task import (
@@ -39,6 +40,9 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
     shared_image,
     shared_of,
 )
+
+OF_QUORUMS = 2
+"""For `STEPS_OF`, beside 0 and 1 for the steps without and with shared variables."""
 
 
 class Command:
@@ -77,6 +81,8 @@ def run(
         return examine(H, first)
     elif command == Command.STEPS_OF:
         turn_to(H, third)
+        if second == OF_QUORUMS:
+            return quorum_steps_of(H, first)
         return steps_of(H, first, second, Short.RECEIVED)
     elif command == Command.RENAME_LABEL:
         return rename_label(H, first, second)

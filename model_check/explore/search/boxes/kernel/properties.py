@@ -11,10 +11,9 @@ from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     count_bits,
     lowest_bit,
-    tail_insert,
 )
-from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
-from ionian.model_check.explore.search.boxes.kernel.heap import add_bit, end_of, memo
+from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.search.boxes.kernel.heap import end_of, memo
 from ionian.model_check.explore.search.boxes.kernel.records import (
     DOUBT,
     MOST_ITEMS,
@@ -34,6 +33,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 from ionian.model_check.explore.search.boxes.kernel.values import (
     ask,
     place,
+    place_all,
     place_local,
     place_samples,
     views_of,
@@ -137,17 +137,7 @@ def try_combinations(H: Array[Word], test: Word, box: Word, count: Word, wanted:
 def place_messages(H: Array[Word], box: Word) -> Word:
     """Make `Long.WHOLE` the row `Short.ROW` with a box's messages. Returns its tail's length."""
     copy_words(H, Long.WHOLE, H, Short.ROW, H[At.FIXED])
-    tail = 0
-    for j in range(H[At.WIDTH]):
-        bits = H[box + Box.MESSAGES + j]
-        while bits != 0:
-            word = H[Long.MESSAGES + (j << 6 | lowest_bit(bits))]
-            bits &= bits - 1
-            if word < 0:
-                add_bit(H, Long.WHOLE, ~word)
-            else:
-                tail, _ = tail_insert(H, Long.WHOLE + H[At.FIXED], tail, word, Hash(0))
-    return tail
+    return place_all(H, Long.WHOLE, box + Box.MESSAGES)
 
 
 def evaluate(H: Array[Word], test: Word, box: Word, picked: Word, wanted: Word) -> Word:

@@ -11,6 +11,8 @@ MOST_VIEWS = 62
 """The most views of one node that a joint step tells apart. Each has a bit."""
 MOST_ITEMS = 1 << 20
 """The most items of a list, and the most combinations that a property or a step tries in a box."""
+MOST_COUNTED = 384
+"""The most messages that a step gets at once. `Short.ROW` has room for them behind a row."""
 MOST_STEPS = 1 << 12
 MOST_DIALECTS = 1 << 16
 
@@ -51,6 +53,8 @@ class At:
     TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND, MOST_BOXES = range(30, 37)
     # The number of the box that has covered another one last, and the order that renamed the other.
     COVER, COVER_ORDER = range(37, 39)
+    # As bits: the kinds of messages of which a step may need several.
+    COUNTED_KINDS = 39
 
 
 class Arena:
@@ -73,7 +77,8 @@ class Table:
     SLOTS, MASK, COUNT, SIZE = range(4)
     LOCALS, SHARED, MESSAGES, LABELS, SETS, SUBSETS, MAIL, TRANSITIONS, TESTED = range(96, 123, 3)
     PASSING = 123
-    CLOSURES, TESTED_NOW, CANDIDATES, WAYS, OUTCOMES, MERGED, PARTS, SENT, END = range(123, 150, 3)
+    CLOSURES, TESTED_NOW, CANDIDATES, WAYS, OUTCOMES, MERGED, PARTS, SENT = range(123, 147, 3)
+    QUORUM_STEPS, END = 147, 150
 
 
 class Short:
@@ -82,7 +87,9 @@ class Short:
     KEY, ROW, AFTER, MASKED, ORIGINAL, RENAMED, SINGLE, ANSWERS = range(520, 9 * 520, 520)
     LOOSE, LIVE, RECEIVED, THERE, SENDS, IMAGE, TRIES = range(10 * 520, 17 * 520, 520)
     OFFER, TURNED, PART, CHOSEN, CULPRIT, FIRST_BOX, COUNTS, NEW = range(17 * 520, 25 * 520, 520)
-    SENT_BY = 25 * 520
+    COUNTED, GIVEN = 25 * 520, 26 * 520
+    """The messages of the counted kinds, and those of them that `Short.ROW` has now."""
+    SENT_BY = 27 * 520
     """For each node: the messages that it has ever sent."""
 
 

@@ -13,6 +13,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     allocate,
     end_of,
     extend,
+    has_bit,
     new_stamp,
     push,
 )
@@ -121,6 +122,8 @@ def label_of(H: Array[Word], k: Word, node: Word, is_shared: Word, received: Wor
     for i in range(Long.WORDS, end_of(H, Long.WORDS)):
         if H[i] != H[Long.MESSAGES + received]:
             message = message_of(H, H[i])
+            if has_bit(H, Short.GIVEN, message):
+                continue
             push(H, Long.LABEL, message)
             add_bit(H, Short.SENT_BY + MOST_WORDS * node, message)
     return end_label(H)

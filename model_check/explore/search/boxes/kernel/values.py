@@ -6,8 +6,13 @@ Within a heap it has a number. An *order* is the number of a renaming; 0 changes
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import call_at, copy_words, lowest_bit
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.compiling.runtime import (
+    call_at,
+    copy_words,
+    lowest_bit,
+    tail_insert,
+)
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 from ionian.model_check.explore.search.boxes.kernel.heap import (
     add_bit,
     allocate,
@@ -97,6 +102,21 @@ def place_message(H: Array[Word], row: Word, word: Word) -> Word:
     return 1
 
 
+def place_all(H: Array[Word], row: Word, messages: Word) -> Word:
+    """The same for a set of messages."""
+    tail = 0
+    for j in range(H[At.WIDTH]):
+        bits = H[messages + j]
+        while bits != 0:
+            word = H[Long.MESSAGES + (j << 6 | lowest_bit(bits))]
+            bits &= bits - 1
+            if word < 0:
+                add_bit(H, row, ~word)
+            else:
+                tail, _ = tail_insert(H, row + H[At.FIXED], tail, word, Hash(0))
+    return tail
+
+
 def place_samples(H: Array[Word], box: Word) -> None:
     """Make `Short.ROW` a state of a box, without messages."""
     copy_words(H, Short.ROW, H, H[box + Box.SHARED], H[At.FIXED])
@@ -169,10 +189,12 @@ def first_message(H: Array[Word]) -> Word:
 
 
 def note_if_loose(H: Array[Word], message: Word) -> None:
-    """Add a message to `Short.LOOSE` if its kind is loose."""
+    """Add a message to `Short.LOOSE` if its kind is loose, and likewise to `Short.COUNTED`."""
     kind = ask(H, Question.KIND, Short.SINGLE, single_row(H, H[Long.MESSAGES + message]), 0)
     if H[At.LOOSE_KINDS] >> kind & 1:
         add_bit(H, Short.LOOSE, message)
+    if H[At.COUNTED_KINDS] >> kind & 1:
+        add_bit(H, Short.COUNTED, message)
 
 
 def message_images(H: Array[Word], order: Word) -> Word:

@@ -116,7 +116,7 @@ class Author(random.Random):
 
     def text(self):
         first = action("start", "n: Node", [], [self.of(CHANGES, "n"), self.of(SENDS[:1], "n")])
-        kinds = (self.own, self.ask, self.ask, self.reply, self.joint, self.ownerless)
+        kinds = (self.own, self.ask, self.ask, self.reply, self.joint, self.ownerless, self.quorum)
         steps = [self.choice(kinds)(f"step_{i}") for i in range(STEPS)]
         claims = [
             claim("witness", "seen", f"not ({self.formula(False)})"),
@@ -162,6 +162,17 @@ class Author(random.Random):
             guards = ["m in self.replies", *self.maybe(0.5, ["m.yes"])]
             return self.usual(name, "m: Reply", guards, owner="m.node")
         guards = ("Reply(N, True) in self.replies", "any(x.node != N for x in self.replies)")
+        return self.usual(name, "n: Node", [self.choice(guards)])
+
+    def quorum(self, name):
+        guards = (
+            "2 * len({x.node for x in self.asks} | {N}) > len(Node)",
+            "sum(x.round >= self.round[N] for x in self.asks) >= 2",
+            "{x.node for x in self.replies} == set(Node)",
+            "len(self.asks) + len(self.replies) > 2",
+        )
+        if self.random() < 0.3:
+            return self.usual(name, "n: Node, m: Reply", ["m in self.replies", self.choice(guards)])
         return self.usual(name, "n: Node", [self.choice(guards)])
 
     def joint(self, name):

@@ -100,11 +100,6 @@ def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):
         ([], ["for q in Node:", "    self.on[q] = False"], "may change several nodes"),
         ([], ["q = n if self.done else p", "self.on[q] = False"], "may change several nodes"),
         (["Reply(n, True) in self.replies", "self.on[p]"], ["self.on[n] = True"], "another node"),
-        (
-            ["all(Reply(q, True) in self.replies for q in Node)"],
-            ["self.done = True"],
-            "several messages",
-        ),
     ],
 )
 def test_the_plan_says_why_there_are_no_boxes(guards, effects, reason, load_spec):

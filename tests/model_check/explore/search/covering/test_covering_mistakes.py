@@ -95,7 +95,7 @@ def test_an_invariant_is_not_checked(load_spec, monkeypatch):
 
 
 def test_a_guard_that_asks_for_absence_counts_as_monotone(load_spec, monkeypatch):
-    monkeypatch.setattr(message_sets, "other_reads", lambda statements: set())
+    monkeypatch.setattr(message_sets, "other_reads", lambda *_: set())
     shout = (
         "\n    @action\n    def shout(self, n: Node) -> None:\n"
         "        self.letters |= {Letter(self.now, n, True)}\n"
