@@ -11,7 +11,7 @@ from enum import Flag
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
+from ionian.spec.language.types import SetType, SortType, Type
 
 
 class Trend(Flag):
@@ -51,6 +51,7 @@ class _Trends:
     def __init__(self, message_sets: frozenset[str]) -> None:
         self.message_sets = message_sets
         self.names: dict[str, Trend] = {}
+        self.counted: dict[str, Type | None] = {}
 
     def allow(self, body: Iterable[ir.Statement]) -> bool:
         """Whether some statements stay enabled, and have the same effect."""
@@ -130,12 +131,39 @@ class _Trends:
     def _of_comparison(self, e: ir.Compare) -> Trend:
         if e.operator not in ("==", "!="):
             return self.of(e.ascending.left).opposite | self.of(e.ascending.right)
-        # To differ from the least value is to be greater.
+        # To differ from the least value is to be greater, and from the greatest, to be less.
         for value, other in ((e.left, e.right), (e.right, e.left)):
             is_zero = other == ir.Const(type=other.type, value=0) and ir.never_negative(value)
             if is_zero or other == ir.SetExpr(type=other.type, elements=()):
                 return self.of(value) if e.operator == "!=" else self.of(value).opposite
+            if self._is_greatest(other, value):
+                return self.of(value) if e.operator == "==" else self.of(value).opposite
         return self._unordered(e.left, e.right)
+
+    def _is_greatest(self, limit: ir.Expr, value: ir.Expr) -> bool:
+        """Whether a limit is a whole sort, or its size while the value is that of a subset."""
+        match limit:
+            case ir.Call():
+                return self._is_greatest(limit.helper.body, value)
+            case ir.SortSize(of=SortType(ordered=False) as sort):
+                return self._counted(value) == SetType(sort)
+            case ir.SetComprehension(element=ir.Name(type=SortType(ordered=False)) as each):
+                return limit.binders == (ir.Binder(each.name, each.type, ir.SortDomain(each.type)),)
+        return False
+
+    def _counted(self, e: ir.Expr) -> Type | None:
+        """The type of the collection whose size a value is, if it is one."""
+        match e:
+            case ir.Size():
+                return e.of.type
+            case ir.Name():
+                return self.counted.get(e.name)
+            case ir.LetIn():
+                self._bind(e)
+                return self._counted(e.body)
+            case ir.Call():
+                return self._enter(e.helper, e.arguments)._counted(e.helper.body)
+        return None
 
     def _unordered(self, *parts: object) -> Trend:
         """The trend of a value that depends on some parts in an unknown way."""
@@ -144,9 +172,12 @@ class _Trends:
     def _bind(self, let: ir.Let | ir.LetIn) -> None:
         # Both branches of an `if` may bind the same name.
         self.names[let.name] = self.of(let.value) | self.names.get(let.name, Trend.FIXED)
+        counted = self._counted(let.value)
+        self.counted[let.name] = counted if self.counted.get(let.name, counted) == counted else None
 
     def _enter(self, callee: ir.Helper | ir.Procedure, arguments: Iterable[ir.Expr]) -> _Trends:
         inner = _Trends(self.message_sets)
         for (name, _), argument in zip(callee.parameters, arguments, strict=True):
             inner.names[name] = self.of(argument)
+            inner.counted[name] = self._counted(argument)
         return inner

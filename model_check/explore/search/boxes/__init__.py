@@ -9,11 +9,10 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
-**The premise** follows from the IR (`../../reduction/locality.py`, `premise.py`). Each action
-changes at most one node, and reads messages or other nodes, but not both. The messages are
-those of covering
-(`../../reduction/covering.py`): a state with more of them can do all that a state with fewer can,
-and violates as much. A property that reads messages gets all those of the box.
+**The premise** follows from the IR (`prepare/reduction/locality.py`, `premise.py`). Each action
+changes at most one node, and reads messages or other nodes, but not both. The messages are those of
+covering (`prepare/reduction/covering.py`): a state with more of them can do all that a state with
+fewer can, and violates as much. A property that reads messages gets all those of the box.
 
 **Why no state is lost.** A certified verdict does not rest on this argument.
 Call a state *held* if a state of an expanded box covers a renaming of it,
@@ -28,9 +27,9 @@ has no effect, and it still covers afterwards.
 3. Let s be a state of an expanded box, and let node n take a step to t. If the step reads no other
    node, it depends only on n's local state, the shared value and some messages. The last closure of
    n has tried it with the one message that it needs, or else with all that it reads, unless a
-   message is dead for n. If the step is silent, the same box holds t. If
-   not, an exit with its label has n's new local state, and keeps the other sets whole. A *joint*
-   step is tried for each combination of what it reads of the other nodes. So t is held.
+   message is dead for n. If the step is silent, the same box holds t. If not, an exit with its
+   label has n's new local state, and keeps the other sets whole. A *joint* step is tried for each
+   combination of what it reads of the other nodes. So t is held.
 4. By induction, each reachable state is held. So it is enough to check the expanded boxes.
 5. A property that is false in s has a false conjunct, which reads some k nodes. It is then false in
    each state of the box that agrees with s on these nodes, and one such state is evaluated

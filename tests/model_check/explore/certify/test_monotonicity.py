@@ -8,6 +8,8 @@ import pytest
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
+from ionian.model_check.explore.prepare.reduction.monotone import other_reads
+from ionian.spec.language import ir
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
 from tests.tiers import long_except
 
@@ -20,6 +22,7 @@ GRAMMAR = {
         *("not B", "B and B", "B or B", "B if B else B", "I < I", "I >= I", "I == I", "I != 0"),
         *("S <= S", "S == Set()", "is_quorum(S, Node)", "is_majority(S, S)"),
         *("all(B for _ in S)", "any(B for _ in S)"),
+        *("S == S", "S != S", "len(S) == len(Node)"),
     ),
     "I": (
         *("len(self.asks)", "len(Node)", "len(S)", "I + I", "I - I", "I * I", "I // 2", "I % 2"),
@@ -62,6 +65,22 @@ def test_no_message_repairs_an_accepted_invariant(seed, load_spec):
             assert not (fewer <= more and truth[fewer] < truth[more]), texts[
                 int(invariant.name[1:])
             ]
+
+
+@pytest.mark.parametrize("seed", long_except([0], range(8)))
+def test_each_guard_that_the_search_calls_monotone_is_accepted(seed, load_spec):
+    chance = random.Random(seed)
+    texts = [generated(chance, "B", chance.randint(1, 3)) for _ in range(100)]
+    send = action("send", "n: Node, r: Round", [], ["self.asks |= {Ask(n, r)}"])
+    claims = (claim("invariant", f"p{i}", f"not ({text})") for i, text in enumerate(texts))
+    protocol = load_spec(cluster(send, *claims)).Cluster()
+    rising = [
+        (text, negated)
+        for text, negated in zip(texts, protocol.ir.properties, strict=True)
+        if "asks" not in other_reads((ir.Require(condition=negated.body.operand),))
+    ]
+    assert len(rising) > 10
+    assert [text for text, negated in rising if not is_accepted(protocol, negated)] == []
 
 
 def test_counting_replies_is_monotone(load_spec):

@@ -3,6 +3,8 @@
 import pytest
 
 from ionian import check
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
@@ -35,6 +37,10 @@ class Election(Protocol):
     def is_enough(self, some: set[Node]) -> bool:
         size = len(some)
         return size > len(Node) - size
+
+    def supporters(self, n: Node) -> int:
+        some = {m.sender for m in self.votes if m.to == n}
+        return len(some)
 
     @action
     def vote(self, n: Node, to: Node) -> None:
@@ -70,6 +76,7 @@ RISING = [
     "all(Vote(k, n, 0) in self.votes for k in Node)",
     "senders == set(Node)",
     "count == len(Node)",
+    "self.supporters(n) == len(Node)",
 ]
 NOT_RISING = [
     "count == 2",
@@ -91,14 +98,19 @@ def counting(guard):
 
 @pytest.mark.parametrize("guard", RISING)
 def test_a_guard_that_more_votes_keep_true_allows_boxes(guard, load_spec):
-    locality = locality_of(searched(load_spec(counting(guard)).Election(), OPTIONS), OPTIONS)
+    protocol = load_spec(counting(guard)).Election()
+    demand_monotone(Claim(protocol, (), ()), frozenset({"votes"}))
+    locality = locality_of(searched(protocol, OPTIONS), OPTIONS)
     assert locality.sent == {"votes"}
     assert [owned.needs_several for owned in locality.actions] == [False, True]
 
 
 @pytest.mark.parametrize("guard", NOT_RISING)
 def test_any_other_guard_keeps_the_votes_in_the_state(guard, load_spec):
-    assert not message_sets(searched(load_spec(counting(guard)).Election(), OPTIONS), OPTIONS)
+    protocol = load_spec(counting(guard)).Election()
+    assert not message_sets(searched(protocol, OPTIONS), OPTIONS)
+    with pytest.raises(Rejected, match="more messages may disable or change `win`"):
+        demand_monotone(Claim(protocol, (), ()), frozenset({"votes"}))
 
 
 @pytest.mark.slow
@@ -117,3 +129,5 @@ def test_exact_and_loose_boxes_agree_with_cpython(terms, load_spec):
 def test_check_uses_boxes_without_a_warning(load_spec):
     found = check(load_spec(counting(RISING[0])).Election(), boxes=True, symmetry=True)
     assert (found.verdict, found.boxes, list(found.warnings)) == ("holds", True, [])
+    assert found.certified
+    assert found.fallbacks == ()
