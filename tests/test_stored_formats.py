@@ -31,6 +31,14 @@ def test_a_search_that_stopped_at_depth_8_ends_with_equal_figures(folder, spec, 
     assert (result["distinct_states"], result["generated_states"], result["depth"]) == figures
 
 
+def test_a_search_over_states_resumes_although_its_spec_now_allows_boxes(tmp_path, capsys):
+    folder = STORED.with_name("e79ec7dc")
+    spec = shutil.copy(folder / "election.py.txt", tmp_path / "election.py")
+    saved = shutil.copytree(folder / "search-election", tmp_path / "search")
+    assert run(["check", str(spec), "--boxes", "--resume", str(saved)]) == 0
+    assert "85 states" in capsys.readouterr().out
+
+
 @pytest.mark.parametrize("name", ["paxos.itf.json", "deployed-raft.itf.json"])
 def test_a_counterexample_has_all_its_states_and_replays(name, capsys):
     _, trace = read_trace(str(STORED / name))
