@@ -11,7 +11,15 @@ import pytest
 from ionian import assert_proved, prove
 from ionian.cli.main import run
 from ionian.generate import ledger
-from tests.docs.test_example_protocols import FOLDER, INDEX, REMOVALS, SPECS, STATES, example
+from tests.docs.test_example_protocols import (
+    CLASSICS,
+    FOLDER,
+    INDEX,
+    REMOVALS,
+    SPECS,
+    STATES,
+    example,
+)
 
 SECTION = INDEX.partition("\n## What can be proved\n")[2]
 PROVED = [
@@ -32,7 +40,7 @@ def lemmas_of(proof: str) -> list[str]:
 
 def test_the_table_has_each_spec_and_each_proof_once():
     listed = [*PROOFS, *PROOFS.values(), *(spec for spec, _ in REFUSED)]
-    assert sorted(listed) == sorted(path.name for path in FOLDER.glob("*.py"))
+    assert sorted(listed) == sorted(path.name for path in CLASSICS)
     assert (len(SPECS), len(PROOFS)) == (11, 4)
     assert "All eleven can be checked, and four " in INDEX
 

@@ -24,7 +24,8 @@ REMOVALS = [
     for name, _, rules in ROWS
     for removal in re.findall(r'"(.*?)": `(\w+)`', rules)
 ]
-SPECS = sorted(set(FOLDER.glob("*.py")) - set(FOLDER.glob("*_proof.py")))
+CLASSICS = set(FOLDER.glob("*.py")) - set(FOLDER.glob("leader_leases*.py"))
+SPECS = sorted(CLASSICS - set(FOLDER.glob("*_proof.py")))
 CHOOSING = ("lamport_mutex.py", "paxos_commit.py", "register.py")
 """These compare a chosen element with their state, so a larger scope may have longer runs."""
 QUICK = 500
