@@ -51,8 +51,8 @@ class AlternatingBit(Protocol):
         self.bit = False
         self.pending = None
         self.expected = False
-        self.accepted = Seq.empty(Index)
-        self.delivered = Seq.empty(Index)
+        self.accepted = []
+        self.delivered = []
 
     @action
     def accept(self, v: Value) -> None:

@@ -5,7 +5,7 @@ The faulty nodes have no state: they may tell any node anything. The protocol ne
 `--nodes 2`.
 """
 
-from ionian import Constant, Map, Option, Protocol, Scope, Set, Sort
+from ionian import Constant, Option, Protocol, Scope, Sort
 from ionian import action, in_force, invariant, leads_to, may_end, require
 
 
@@ -30,17 +30,17 @@ class ByzantineBroadcast(Protocol):
 
     meant: Option[Value]  # the value of a correct sender; None if the sender is faulty
     # The values for which the faulty nodes have sent ECHO and READY to a node.
-    lies: Map[Node, Set[Value]]
-    echoed: Map[Node, Option[Value]]
-    ready: Map[Node, Option[Value]]
-    delivered: Map[Node, Option[Value]]
+    lies: dict[Node, set[Value]]
+    echoed: dict[Node, Option[Value]]
+    ready: dict[Node, Option[Value]]
+    delivered: dict[Node, Option[Value]]
 
     def init(self, v: Value, correct: bool) -> None:
         self.meant = v if correct else None
-        self.lies = Map({p: Set() for p in Node})
-        self.echoed = Map({p: None for p in Node})
-        self.ready = Map({p: None for p in Node})
-        self.delivered = Map({p: None for p in Node})
+        self.lies = {p: set() for p in Node}
+        self.echoed = {p: None for p in Node}
+        self.ready = {p: None for p in Node}
+        self.delivered = {p: None for p in Node}
 
     def echoes(self, p: Node, v: Value) -> int:
         return sum(1 for q in Node if self.echoed[q] == v) + (self.f if v in self.lies[p] else 0)
@@ -51,7 +51,7 @@ class ByzantineBroadcast(Protocol):
     @action("the faulty nodes tell {p} that they support {v}")
     def lie(self, p: Node, v: Value) -> None:
         require(v not in self.lies[p])
-        self.lies[p] |= {v}
+        self.lies[p].add(v)
 
     @action("{p} gets {v} from the sender, and echoes it")
     def echo(self, p: Node, v: Value) -> None:

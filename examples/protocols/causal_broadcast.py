@@ -3,7 +3,7 @@
 Source: Birman, Schiper and Stephenson, "Lightweight causal and atomic group multicast", 1991.
 """
 
-from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort
+from ionian import History, Ordered, Protocol, Scope, Sort
 from ionian import action, invariant, leads_to, record, require
 
 
@@ -18,7 +18,7 @@ class Count(Ordered, zero=True):
 @record
 class Message:
     sender: Node
-    clock: Map[Node, Count]
+    clock: dict[Node, Count]
 
 
 @record
@@ -37,14 +37,14 @@ class CausalBroadcast(Protocol):
     default_scope = Scope(node=3, count=1)
     weakly_fair = ("deliver(n)",)
 
-    clock: Map[tuple[Node, Node], Count]  # [n, p]: how many messages of p node n has delivered
-    sent: Set[Message]  # each may arrive late, or twice
-    dependencies: History[Set[Dependency]]
+    clock: dict[tuple[Node, Node], Count]  # [n, p]: how many messages of p node n has delivered
+    sent: set[Message]  # each may arrive late, or twice
+    dependencies: History[set[Dependency]]
 
     def init(self) -> None:
-        self.clock = Map({(n, p): Count(0) for n in Node for p in Node})
-        self.sent = Set()
-        self.dependencies = Set()
+        self.clock = {(n, p): 0 for n in Node for p in Node}
+        self.sent = set()
+        self.dependencies = set()
 
     def has_delivered(self, n: Node, m: Message) -> bool:
         return m.clock[m.sender] <= self.clock[n, m.sender]
@@ -52,11 +52,11 @@ class CausalBroadcast(Protocol):
     @action("{n} sends its message {self.clock[n, n]}")
     def broadcast(self, n: Node) -> None:
         self.clock[n, n] += 1
-        m = Message(n, Map({p: self.clock[n, p] for p in Node}))
+        m = Message(n, {p: self.clock[n, p] for p in Node})
         self.dependencies |= {
             Dependency(cause, m) for cause in self.sent if self.has_delivered(n, cause)
         }
-        self.sent |= {m}
+        self.sent.add(m)
 
     @action("{n} delivers message {m.clock[m.sender]} of {m.sender}")
     def deliver(self, n: Node, m: Message) -> None:

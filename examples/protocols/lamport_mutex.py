@@ -4,7 +4,7 @@ Source: Lamport, "Time, clocks, and the ordering of events in a distributed syst
 """
 
 from enum import Enum, auto
-from ionian import Channels, Map, Option, Ordered, Protocol, Scope, Set
+from ionian import Channels, Option, Ordered, Protocol, Scope
 from ionian import action, invariant, leads_to, record, require
 
 
@@ -34,17 +34,17 @@ class LamportMutex(Protocol):
     default_scope = Scope(node=2, time=6, channel_slot=3)
     weakly_fair = ("receive(n, sender)", "enter(n)", "leave(n)")
 
-    clock: Map[Node, Time]
-    requested: Map[tuple[Node, Node], Option[Time]]  # [n, p]: when p asked, as far as n knows
-    acks: Map[Node, Set[Node]]
-    inside: Set[Node]
+    clock: dict[Node, Time]
+    requested: dict[tuple[Node, Node], Option[Time]]  # [n, p]: when p asked, as far as n knows
+    acks: dict[Node, set[Node]]
+    inside: set[Node]
     net: Channels[tuple[Node, Node], Message]
 
     def init(self) -> None:
-        self.clock = Map({n: Time(0) for n in Node})
-        self.requested = Map({(n, p): None for n in Node for p in Node})
-        self.acks = Map({n: Set() for n in Node})
-        self.inside = Set()
+        self.clock = {n: 0 for n in Node}
+        self.requested = {(n, p): None for n in Node for p in Node}
+        self.acks = {n: set() for n in Node}
+        self.inside = set()
 
     def broadcast(self, n: Node, m: Message) -> None:
         for p in Node:
@@ -55,7 +55,7 @@ class LamportMutex(Protocol):
     def request(self, n: Node) -> None:
         require(self.requested[n, n] is None)
         self.requested[n, n] = self.clock[n]
-        self.acks[n] = Set({n})
+        self.acks[n] = {n}
         self.broadcast(n, Message(Kind.REQUEST, self.clock[n]))
 
     @action
@@ -66,7 +66,7 @@ class LamportMutex(Protocol):
             self.clock[n] = max(self.clock[n], m.time) + 1
             self.net.send(n, sender, Message(Kind.ACK, None))
         elif m.kind == Kind.ACK:
-            self.acks[n] |= {sender}
+            self.acks[n].add(sender)
         else:
             self.requested[n, sender] = None
 
@@ -74,18 +74,18 @@ class LamportMutex(Protocol):
     def enter(self, n: Node) -> None:
         own = self.requested[n, n]
         require(own is not None and n not in self.inside)
-        require(self.acks[n] == Set(Node), rule="wait for all")
-        known = Set({p for p in Node if self.requested[n, p] is not None})
+        require(self.acks[n] == set(Node), rule="wait for all")
+        known = {p for p in Node if self.requested[n, p] is not None}
         is_earliest = all((own, n) <= (self.requested[n, p], p) for p in known)
         require(is_earliest, rule="earliest request first")
-        self.inside |= {n}
+        self.inside.add(n)
 
     @action
     def leave(self, n: Node) -> None:
         require(n in self.inside)
         self.inside -= {n}
         self.requested[n, n] = None
-        self.acks[n] = Set()
+        self.acks[n] = set()
         self.broadcast(n, Message(Kind.RELEASE, None))
 
     @invariant

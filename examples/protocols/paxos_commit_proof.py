@@ -6,7 +6,7 @@ instance. An abort needs "aborted" from one, or is that of a participant who was
 
 from paxos_commit import Acceptor, Ballot, Participant, PaxosCommit
 
-from ionian import Set, lemma, quorums
+from ionian import lemma, quorums
 
 
 class PaxosCommitProof(PaxosCommit):
@@ -33,24 +33,21 @@ class PaxosCommitProof(PaxosCommit):
     def only_the_participant_says_prepared(self) -> bool:
         """A leader proposes "prepared" only if the participant has."""
         return all(
-            self.says(p, Ballot(0), True)
-            for p in Participant
-            for b in Ballot
-            if self.says(p, b, True)
+            self.says(p, 0, True) for p in Participant for b in Ballot if self.says(p, b, True)
         )
 
     @lemma("commit")
     def commits_have_a_reason(self) -> bool:
         """If somebody has committed, every instance has chosen "prepared"."""
-        return self.committed == Set() or all(self.chosen(p, True) for p in Participant)
+        return self.committed == set() or all(self.chosen(p, True) for p in Participant)
 
     @lemma("commit")
     def aborts_have_a_reason(self) -> bool:
         """If somebody has aborted, a participant has refused, or an instance has
         chosen "aborted".
         """
-        return self.aborted == Set() or any(
-            self.says(p, Ballot(0), False) or self.chosen(p, False) for p in Participant
+        return self.aborted == set() or any(
+            self.says(p, 0, False) or self.chosen(p, False) for p in Participant
         )
 
     def says(self, p: Participant, b: Ballot, prepared: bool) -> bool:

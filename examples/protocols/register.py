@@ -6,7 +6,7 @@ There is one writer, so a version stands for its value. A request and its reply 
 
 from enum import Enum, auto
 
-from ionian import History, Map, Ordered, Protocol, Scope, Set, Sort
+from ionian import History, Ordered, Protocol, Scope, Sort
 from ionian import action, in_force, infinitely_often, invariant, is_quorum, require
 
 
@@ -36,21 +36,21 @@ class Register(Protocol):
     default_scope = Scope(node=3, client=2, version=2)
     weakly_fair = ("exchange(c)", "end_phase(c)")
 
-    stored: Map[Node, Version]
-    phase: Map[Client, Phase]
-    version: Map[Client, Version]
-    replied: Map[Client, Set[Node]]
+    stored: dict[Node, Version]
+    phase: dict[Client, Phase]
+    version: dict[Client, Version]
+    replied: dict[Client, set[Node]]
     newest_returned: History[Version]
     # `newest_returned` when the client's operation began.
-    returned_before: History[Map[Client, Version]]
+    returned_before: History[dict[Client, Version]]
 
     def init(self) -> None:
-        self.stored = Map({n: Version(0) for n in Node})
-        self.phase = Map({c: Phase.IDLE for c in Client})
-        self.version = Map({c: Version(0) for c in Client})
-        self.replied = Map({c: Set() for c in Client})
-        self.newest_returned = Version(0)
-        self.returned_before = Map({c: Version(0) for c in Client})
+        self.stored = {n: 0 for n in Node}
+        self.phase = {c: Phase.IDLE for c in Client}
+        self.version = {c: 0 for c in Client}
+        self.replied = {c: set() for c in Client}
+        self.newest_returned = 0
+        self.returned_before = {c: 0 for c in Client}
 
     @action("client {c} begins to {'write' if c == 0 else 'read'}")
     def begin(self, c: Client) -> None:
@@ -61,12 +61,12 @@ class Register(Protocol):
             self.version[c] += 1
         else:
             self.phase[c] = Phase.QUERY
-            self.version[c] = Version(0)
+            self.version[c] = 0
 
     @action("{n} answers the {self.phase[c]} of client {c}")
     def exchange(self, n: Node, c: Client) -> None:
         require(self.phase[c] != Phase.IDLE and n not in self.replied[c])
-        self.replied[c] |= {n}
+        self.replied[c].add(n)
         if self.phase[c] == Phase.QUERY:
             self.version[c] = max(self.version[c], self.stored[n])
         elif self.version[c] > self.stored[n] or not in_force("keep the newer version"):
@@ -75,7 +75,7 @@ class Register(Protocol):
     @action("client {c} has a majority, with version {self.version[c]}")
     def end_phase(self, c: Client) -> None:
         require(is_quorum(self.replied[c], Node))
-        self.replied[c] = Set()
+        self.replied[c] = set()
         if self.phase[c] == Phase.QUERY and in_force("a read writes back"):
             self.phase[c] = Phase.STORE
         else:

@@ -6,7 +6,7 @@ Every operation also ends, because each answer leaves fewer nodes to wait for.
 
 from register import Client, Node, Phase, Register, Version
 
-from ionian import Set, is_quorum, lemma, quorums, stage
+from ionian import is_quorum, lemma, quorums, stage
 
 
 class RegisterProof(Register):
@@ -72,9 +72,9 @@ class RegisterProof(Register):
 
     # --- Progress
 
-    def silent(self, c: Client) -> Set[Node]:
+    def silent(self, c: Client) -> set[Node]:
         """The nodes that have not answered in this phase."""
-        return Set({n for n in Node if n not in self.replied[c]})
+        return {n for n in Node if n not in self.replied[c]}
 
     def awaits_answers(self, c: Client) -> bool:
         """No quorum has answered yet."""

@@ -6,7 +6,7 @@ configurations of processes", 1979. The numbers of the nodes ascend along the ri
 
 from enum import Enum, auto
 
-from ionian import Channels, Map, Ordered, Protocol, Reordering, Scope
+from ionian import Channels, Ordered, Protocol, Reordering, Scope
 from ionian import action, eventually_always, in_force, invariant, may_end, next_in_ring, require
 
 
@@ -29,11 +29,11 @@ class RingElection(Protocol):
     default_scope = Scope(node=4, channel_slot=4)
     weakly_fair = ("stand", "receive(n)")
 
-    role: Map[Node, Role]
+    role: dict[Node, Role]
     inbox: Reordering[Channels[Node, Node]]
 
     def init(self) -> None:
-        self.role = Map({n: Role.ASLEEP for n in Node})
+        self.role = {n: Role.ASLEEP for n in Node}
 
     @action("{n} becomes a candidate")
     def stand(self, n: Node) -> None:

@@ -5,7 +5,7 @@ Source: Chandy and Lamport, "Distributed snapshots: determining global states of
 systems", 1985.
 """
 
-from ionian import Channels, Constant, Map, Option, Ordered, Protocol, Scope, Set, Sort
+from ionian import Channels, Constant, Option, Ordered, Protocol, Scope, Sort
 from ionian import action, in_force, invariant, leads_to, record, require
 
 
@@ -34,22 +34,22 @@ class Snapshot(Protocol):
     each: Constant
     """The money that each node has at first."""
 
-    balance: Map[Node, Amount]
-    saved: Map[Node, Option[Amount]]
-    recording: Map[Node, Set[Node]]  # the senders whose markers are still to come
+    balance: dict[Node, Amount]
+    saved: dict[Node, Option[Amount]]
+    recording: dict[Node, set[Node]]  # the senders whose markers are still to come
     net: Channels[tuple[Node, Node], Message]
 
     def init(self) -> None:
-        self.balance = Map({n: Amount(self.each) for n in Node})
-        self.saved = Map({n: None for n in Node})
-        self.recording = Map({n: Set() for n in Node})
+        self.balance = {n: Amount(self.each) for n in Node}
+        self.saved = {n: None for n in Node}
+        self.recording = {n: set() for n in Node}
 
     def save(self, n: Node) -> None:
         self.saved[n] = self.balance[n]
-        self.recording[n] = Set(Node) - {n}
+        self.recording[n] = set(Node) - {n}
         for p in Node:
             if p != n:
-                self.net.send(n, p, Message(is_marker=True, amount=Amount(0)))
+                self.net.send(n, p, Message(is_marker=True, amount=0))
 
     @action("{n} sends {amount} to {receiver}")
     def pay(self, n: Node, receiver: Node, amount: Amount) -> None:
@@ -75,7 +75,7 @@ class Snapshot(Protocol):
                 self.saved[n] += m.amount
 
     def complete(self) -> bool:
-        return all(self.saved[n] is not None and self.recording[n] == Set() for n in Node)
+        return all(self.saved[n] is not None and self.recording[n] == set() for n in Node)
 
     @invariant
     def money_is_conserved(self) -> bool:

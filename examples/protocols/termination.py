@@ -4,7 +4,7 @@ Source: Dijkstra, Feijen and van Gasteren, "Derivation of a termination detectio
 distributed computations" (EWD 840), 1983. The steps are those of EWD840 in the TLA+ examples.
 """
 
-from ionian import Map, Ordered, Protocol, Scope, Set
+from ionian import Ordered, Protocol, Scope
 from ionian import action, in_force, invariant, leads_to, may_end, previous_in_ring, require
 
 
@@ -20,15 +20,15 @@ class Termination(Protocol):
     default_scope = Scope(node=3)
     weakly_fair = ("start_probe", "pass_token")
 
-    active: Map[Node, bool]
-    black: Map[Node, bool]
+    active: dict[Node, bool]
+    black: dict[Node, bool]
     token_at: Node
     token_black: bool
 
-    def init(self, active: Set[Node], black: Set[Node], token_at: Node) -> None:
+    def init(self, active: set[Node], black: set[Node], token_at: Node) -> None:
         """Any nodes are active, any are black, and a black token is anywhere."""
-        self.active = Map({n: n in active for n in Node})
-        self.black = Map({n: n in black for n in Node})
+        self.active = {n: n in active for n in Node}
+        self.black = {n: n in black for n in Node}
         self.token_at = token_at
         self.token_black = True
 

@@ -4,7 +4,6 @@ Source: Dijkstra, "Self-stabilizing systems in spite of distributed control", 19
 """
 
 from ionian import (
-    Map,
     Ordered,
     Protocol,
     Scope,
@@ -36,9 +35,9 @@ class TokenRing(Protocol):
     default_scope = Scope(node=6, value=6)
     weakly_fair = ("count or copy",)
 
-    counter: Map[Node, Value]
+    counter: dict[Node, Value]
 
-    def init(self, counter: Map[Node, Value]) -> None:
+    def init(self, counter: dict[Node, Value]) -> None:
         """A fault may have left any values in the counters."""
         self.counter = counter
 

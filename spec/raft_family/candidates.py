@@ -210,7 +210,7 @@ class Candidates(Protocol):
 
     def last_committed(self) -> Entry:
         """The last committed entry."""
-        return self.start() if self.committed.last == 0 else self.committed[self.committed.last]
+        return self.start() if self.committed.last == 0 else self.committed[-1]
 
     def shares(self, n: Node, other: Node, i: Index) -> bool:
         """Whether node n has another node's entry at an index."""

@@ -43,7 +43,7 @@ def is_joint(c: Configuration) -> bool:
 
 def differ_in_one(some: Set[Node], others: Set[Node]) -> bool:
     """Whether two groups differ in at most one node."""
-    return len((some - others) | (others - some)) <= 1
+    return len(some ^ others) <= 1
 
 
 def keeps_joint_order(old: Configuration, new: Configuration) -> bool:

@@ -305,7 +305,7 @@ class EtcdMembers(EtcdLogs):
         """Whether node n holds the last entry of a snapshot."""
         return (
             m.entries.last <= self.log[n].last
-            and self.term_at(n, m.entries.last) == m.entries[m.entries.last].term
+            and self.term_at(n, m.entries.last) == m.entries[-1].term
         )
 
     def belongs_to(self, c: ConfigAt, last: Index, m: Message) -> bool:
