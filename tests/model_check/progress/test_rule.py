@@ -10,6 +10,7 @@ from ionian import SpecError
 from ionian.model_check.progress.ledger import ledger_of
 from ionian.model_check.progress.reading import theorems_of
 from tests.model_check.progress.fair_locks import first_open, proof_of
+from tests.spec.language.refusals import wrong_and_right
 
 BASE = """
 from ionian import *
@@ -217,6 +218,30 @@ def test_a_wrong_proof_has_an_open_claim_with_a_small_case(denies, written):
 def test_what_the_rule_does_not_cover_is_refused_with_its_place(message, written):
     with pytest.raises(SpecError, match=rf"\.py:\d+:\d+: .*{re.escape(message)}"):
         proof_of(written(REFUSED[message]))
+
+
+LATE_GUARDS = {
+    "write require(all(...)) above the `for`": (
+        "«for n in Node: require(self.x >= 0)»require(all(self.x >= 0 for n in Node))»",
+    ),
+    "put the guards before the changes": (
+        "«»require(self.x >= 0)»",
+        "self.seen = {n: self.seen[n] + 1 for n in Node}",
+        "«require(self.x >= 0)»»",
+    ),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("advice", LATE_GUARDS)
+def test_a_guard_that_must_come_first_is_refused_with_advice_that_works(advice, written):
+    text = "seen: dict[Node, Count]\ndef init(self, top: Count) -> None:\n"
+    text += "    super().init(top)\n    self.seen = {n: 0 for n in Node}\n"
+    text += step("end", *LATE_GUARDS[advice], "self.done = True")
+    wrong, right = wrong_and_right(text + proof("end", "self.done", "by=end"))
+    with pytest.raises(SpecError, match=re.escape(advice)):
+        proof_of(written(wrong))
+    assert proof_of(written(right)).verdict == "proved"
 
 
 def test_a_theorem_cannot_rest_on_itself(written):

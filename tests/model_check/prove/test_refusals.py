@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from types import ModuleType
 
@@ -13,6 +14,7 @@ from ionian.model_check.prove.obligations import Obligation
 from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.prover import Limits, Prover
 from ionian.spec.language import SpecError
+from tests.spec.language.refusals import DECLARATIONS, wrong_and_right
 
 # Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong`
 # would be proved.
@@ -154,3 +156,53 @@ def test_counting_is_refused(load_spec: Callable[[str], ModuleType], text: str, 
         ),
     ):
         check_provable(members)
+
+
+ADVISED = """class P(Protocol):
+    s: set[Node]
+    {variable}
+    def init(self) -> None: self.s = set(); {start}
+    @action
+    def act(self, n: Node, {parameter}) -> None: {line}
+    @invariant
+    def fine(self) -> bool: return True
+"""
+
+
+def advised(line="pass", variable="", start="", parameter=""):
+    parts = {"line": line, "variable": variable, "start": start, "parameter": parameter}
+    return DECLARATIONS + ADVISED.format(**parts)
+
+
+ADVICE = {
+    "`not s`": advised("require(«len(self.s) + 1 == 1»not self.s»)"),
+    "at most one": advised(
+        "require(«len(self.s) < 2»all(a == b for a in self.s for b in self.s)»)"
+    ),
+    "for a majority": advised("require(«2 * len(self.s) > len(Node)»is_quorum(self.s, Node)»)"),
+    "keep the messages in a set": advised(
+        "self.net.«send(n, n)»add(n)»",
+        "net: «Channels[Node, Node]»set[Node]»",
+        "«»self.net = set()»",
+    ),
+    "take the set as a parameter": advised(
+        "require(«any(n in some for some in subsets(Node))»n in some»)",
+        parameter="«»some: set[Node]»",
+    ),
+    "a map with several keys": advised(
+        variable="x: dict[«Node, dict[Node, bool]»tuple[Node, Node], bool»]",
+        start="self.x = {«a: {b: True for b in Node}»(b, a): True for b in Node» for a in Node}",
+    ),
+    "a variable for each member": advised(
+        variable="«x: dict[Role, bool]»idle: bool; busy: bool»",
+        start="«self.x = {r: True for r in Role}»self.idle, self.busy = True, True»",
+    ),
+}
+
+
+@pytest.mark.parametrize("advice", ADVICE)
+def test_the_advice_works(advice, load_spec):
+    wrong, right = wrong_and_right(ADVICE[advice])
+    with pytest.raises(SpecError, match=re.escape(advice)):
+        check_provable(load_spec(wrong).P)
+    check_provable(load_spec(right).P)

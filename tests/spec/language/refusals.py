@@ -112,6 +112,19 @@ def in_action(text):
     return DECLARATIONS + EXAMPLE + indent(text, " " * 8) + "\n"
 
 
+def as_member(text):
+    return f"{DECLARATIONS}{ABSTRACT}{EXAMPLE}        self.flag = True\n\n{indent(text, '    ')}\n"
+
+
+def in_subclass(text):
+    return as_member("") + f"class Extended(Example):\n{indent(text, '    ')}\n"
+
+
+def wrong_and_right(text):
+    """Both readings of a text with changes of the form `«wrong»right»`."""
+    return [re.sub("«(.*?)»(.*?)»", side, text, flags=re.DOTALL) for side in (r"\1", r"\2")]
+
+
 def refusal(load: Callable[[str], ModuleType], marked: str) -> tuple[str, str]:
     """The message that a marked text is refused with, and the place `file:line:column: ` where it
     should point.

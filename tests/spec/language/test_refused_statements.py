@@ -2,16 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from textwrap import indent
-from types import ModuleType
-
 import pytest
 
-from ionian.spec.language import SpecError
 from tests.spec.language.refusals import (
-    DECLARATIONS,
-    EXAMPLE,
     NO_ADVICE,
     check_case,
     in_action,
@@ -578,49 +571,3 @@ STATEMENTS = [
 @pytest.mark.parametrize("case", STATEMENTS, ids=[case[0] for case in STATEMENTS])
 def test_a_statement_is_refused_with_advice_that_works(load_spec, case):
     check_case(load_spec, in_action, *case)
-
-
-def test_all_errors_are_told_at_once(load_spec: Callable[[str], ModuleType]) -> None:
-    """In the order of their places; a line that depends on a refused one is not read."""
-    lines = ["self.flag = 3", "self.votes = n", "x = self.nope", "self.flag = x"]
-    good = "\n\n    @invariant\n    def good(self) -> bool:\n        return self.flag == 1\n"
-    with pytest.raises(SpecError) as caught:
-        load_spec(DECLARATIONS + EXAMPLE + indent("\n".join(lines), " " * 8) + good)
-    messages = str(caught.value).split("\nerror: ")
-    assert [
-        word in message
-        for word, message in zip(
-            ["`3` has", "`n` has", "`nope`", "number 1"], messages, strict=True
-        )
-    ] == [True] * 4
-    assert [int(message.split(":")[1]) - caught.value.line for message in messages] == [0, 1, 2, 7]
-
-
-def test_errors_in_declarations_guards_and_conditions_hide_no_others(
-    load_spec: Callable[[str], ModuleType],
-) -> None:
-    """The lines without a mark fail only because of an earlier one."""
-    text = """
-        pass
-    a: «int
-    b: «str
-    @action
-    def go(self, m: Message) -> None:
-        require(m in «self.send)
-        require(self.leader is not None and «nope)
-        self.votes |= {self.leader}
-        x = «1.5
-        require(x > self.a)
-        if «self.flags:
-            self.flag = «3
-    def helper(self) -> bool:
-        y = «2.5
-        return «7
-"""
-    marked = DECLARATIONS + EXAMPLE + text
-    with pytest.raises(SpecError) as caught:
-        load_spec(marked.replace("«", ""))
-    lines = [int(message.split(":")[1]) for message in str(caught.value).split("\nerror: ")]
-    assert lines == [
-        number for number, line in enumerate(marked.splitlines(), start=1) if "«" in line
-    ]

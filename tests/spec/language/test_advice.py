@@ -1,0 +1,186 @@
+"""Follows the advice of the refusals that the `test_refused_*` tables do not have.
+
+Each case has a part of a message, and a text in which `«wrong»right»` is the reader's change.
+"""
+
+import re
+
+import pytest
+
+from ionian.spec.language.errors import ScopeError, SpecError
+from tests.spec.language.refusals import as_member, in_action, in_subclass, wrong_and_right
+
+STEP = "def other(self, n: Node) -> None:"
+CLAIM = "@invariant\ndef good(self) -> bool: return True\n"
+MAPPING = "@refines(Abstract)\ndef abstract(self) -> Abstract: return Abstract.state_of(done=True)"
+PAIR = "@leads_to\ndef ends(self) -> tuple[bool, bool]: return True, self.flag"
+KIND = "class Electing(Quorum[Node]): pass\nclass Choosing(Quorum[Node]): pass\n"
+NET = "net: Channels[Node, tuple[Node, bool]]\n"
+
+
+def spec(members="", above="", below="", subclass="", init="", parameters=""):
+    text = as_member(members).replace("class Example", f"{above}\nclass Example")
+    start = "def init(self{}) -> None:\n        {}\n        self.flag"
+    text = text.replace(
+        start.replace("\n        {}", "").format(""), start.format(parameters, init)
+    )
+    if subclass:
+        variant = in_subclass(subclass).removeprefix(as_member(""))
+        text += variant.replace("(Example)", "(Example, variant=True)") + "Example = Extended\n"
+    return f"from dataclasses import dataclass, replace\n{text.partition('annotations')[2]}{below}"
+
+
+def doing(line, members="", above=""):
+    return spec(f"{members}\n@action\n{STEP} {line}", above)
+
+
+def with_record(decorator="@record", member=""):
+    return doing("x = R(n)", above=f"{decorator}\nclass R:\n    n: Node\n    {member}")
+
+
+CASES = [
+    ("choose its parts as parameters", spec(parameters=", «log: Seq[Index, Node]»n: Node»")),
+    (
+        "so it needs a copy of `zeros`",
+        doing(
+            "zeros = {k: Term(0) for k in Node}; "
+            "self.term = «zeros»{k: zeros[k] for k in Node}»; self.term[n] = 1"
+        ),
+    ),
+    ("copy entry by entry", in_action("self.term = «self.term»{k: self.term[k] for k in Node}»")),
+    ("cannot use `**`", in_action("self.term = {«**self.term»k: self.term[k] for k in Node»}")),
+    ("is not a caption", spec(f'@action(«"a" + "b"»"{{n}} times out"»)\n{STEP} pass')),
+    ("not the text of an f-string", spec(f'@action("{{n«»}}» times out")\n{STEP} pass')),
+    ("did you mean `n`", spec(f'@action("{{«nn»n»}} times out")\n{STEP} pass')),
+    (
+        "send in an action",
+        spec(
+            f"{NET}@action\n{STEP} «pass»self.net.send(n, (n, True))»",
+            init="«self.net.send(n, (n, True))»»",
+            parameters=", n: Node",
+        ),
+    ),
+    ("use new names", doing("«self.leader, self.flag»a, b» = self.net.receive(n)", NET)),
+    ("write replace(m, field=value)", doing("x = replace(«»self.log[-1], »sender=n)")),
+    (
+        "put the guards before the changes",
+        doing(
+            "«self.flag = True; »»require(self.flag)«»; self.flag = True»",
+            CLAIM.replace("True", "any(enabled(self.other, n) for n in Node)"),
+        ),
+    ),
+    (
+        "write self.name for a member",
+        spec(CLAIM, subclass=CLAIM.replace("True", "«Example.good(self)»super().good()»")),
+    ),
+    (
+        "write super() or",
+        spec(subclass="def act(self, n: Node) -> None: super(«Example, self»»).act(n)"),
+    ),
+    (
+        "on a line of its own",
+        spec(subclass="def act(self, n: Node) -> None: «x = »»super().act(n)"),
+    ),
+    ("[0] for its start", spec(PAIR, subclass=CLAIM.replace("True", "super().ends()«»[0]»"))),
+    (
+        "name one of its variables",
+        spec(MAPPING, subclass=CLAIM.replace("True", "super().abstract()«».done»")),
+    ),
+    (
+        "name one of done",
+        spec(MAPPING, subclass=CLAIM.replace("True", "super().abstract().«x»done»")),
+    ),
+    (
+        "pass `after`",
+        spec(
+            "@action_property\ndef calm(self, after: 'Example') -> bool: return True",
+            subclass="def calm(self, after: Example) -> bool: return super().calm(«1»after»)",
+        ),
+    ),
+    ("more parameters than self; remove them", spec(MAPPING.replace("self", "self«, n: Node»»"))),
+    (
+        "compare plain numbers such as int(x) + 1",
+        spec(MAPPING.replace("True", "any(«(t + 1) in {t}»int(t) + 1 == int(t)» for t in Term)")),
+    ),
+    (
+        "cannot use `enabled`; remove it",
+        spec(init="«require(enabled(self.act, n))»»", parameters=", n: Node"),
+    ),
+    (
+        'write uses=("other_lemma",)',
+        spec(
+            CLAIM.replace("invariant", 'lemma("a")')
+            + '@lemma("a", uses=«3»("good",)»)\ndef better(self) -> bool: return True'
+        ),
+    ),
+    (
+        'write counting_facts = ("name",)',
+        spec('counting_facts = «"fact"»("fact",)»\ndef fact(self) -> bool: return True'),
+    ),
+    (
+        "write `-> bool`",
+        spec('counting_facts = ("fact",)\ndef fact(self) -> «int: return 1»bool: return True»'),
+    ),
+    ("remove `good` from `dropped_lemmas`", spec(CLAIM, subclass='dropped_lemmas = («"good",»»)')),
+    (
+        "write @steps_of(action)",
+        spec("@steps_of«»(act)»\ndef some(self, n: Node) -> bool: return True"),
+    ),
+    ("write optional_parts = (", spec("leases: Switch\noptional_parts = (Scope(leases=1)«»,»)")),
+    (
+        "put the switch first",
+        spec("leases: Switch\noptional_parts = (Scope(«term=2, leases=1»leases=1, term=2»),)"),
+    ),
+    ("and name that class", spec("default_quorums = «Node»Choosing»", KIND)),
+    ("write meeting_quorums = (", spec("meeting_quorums = ((Electing, Choosing)«»,»)", KIND)),
+    ("declare each as", spec("meeting_quorums = ((«Role»Electing», Choosing),)", KIND)),
+    ("declare a kind", spec("meeting_quorums = ((«Node, Node»Electing, Choosing»),)", KIND)),
+    (
+        "write `class Other(Base, variant=True)`",
+        spec(below=f"{KIND}class Other(Example«», variant=True»):\n    default_quorums = Choosing"),
+    ),
+    (
+        "rename the kind of quorum",
+        spec(
+            "fast: Constant\ndefault_quorums = «Fast»Quick»",
+            "class «Fast»Quick»(Quorum[Node]): pass",
+        ),
+    ),
+    ("a sort and a constant called `node`", spec("«node»size»: Constant")),
+    ("set it in `default_scope`", spec("f: Constant\n«f = 2»default_scope = Scope(f=2)»")),
+    ("uses the name `holds` itself", spec(CLAIM.replace("good", "«holds»good»"))),
+    ("uses the name `scope` itself", spec("«scope»held»: bool", init="self.«scope»held» = True")),
+    ("rename one of the two", spec(subclass=CLAIM.replace("good", "«flag»good»"))),
+    ("of the base class; choose another name", spec(subclass=CLAIM.replace("good", "«act»good»"))),
+    (
+        "write it with `def`",
+        doing(
+            "require(fine(n))", above="«fine = lambda n:»def fine(n: Node) -> bool: return» True"
+        ),
+    ),
+    (
+        "with no decorator but Ionian's",
+        spec(CLAIM, subclass="«good = None»def good(self) -> bool: return True»"),
+    ),
+    (
+        "indent it into Example",
+        spec(below="«»    »@invariant\n«»    »def good(self) -> bool: return True"),
+    ),
+    ("how Python uses the variables; remove it", spec(below="«Example.__setattr__ = print»»")),
+    ("hides the variable `flag`; remove it", spec(below="«Example.flag = property(print)»»")),
+    ("decorate it with @record alone", with_record("@«dataclass(frozen=True, eq=False)»record»")),
+    (
+        "remove it, and write a helper",
+        with_record(member="«def __eq__(self, other): return False»»"),
+    ),
+]
+
+
+@pytest.mark.parametrize(("advice", "text"), CASES, ids=[advice for advice, _ in CASES])
+def test_the_advice_works(advice, text, load_spec):
+    wrong, right = wrong_and_right(text)
+    with pytest.raises(SpecError, match=re.escape(advice)):
+        load_spec(wrong).Example()
+    # The class is compared with its text again before its scope is read.
+    with pytest.raises(ScopeError, match="the scope has no size"):
+        load_spec(right).Example()
