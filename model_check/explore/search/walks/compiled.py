@@ -10,6 +10,7 @@ import time
 from collections import deque
 from collections.abc import Collection
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextvars import copy_context
 
 import numpy as np
 
@@ -75,7 +76,9 @@ class CompiledWalks:
         with ending_in_order(self.met), ThreadPoolExecutor(self.task.workers) as pool:
             while self.met.violation is None:
                 for batch in self._next_batches(list(running.values())):
-                    running[pool.submit(batch.advance, PROGRESS_SECONDS / 5)] = batch
+                    # Uncompiled code, as for a debugger, needs the caller's settings of NumPy.
+                    work = pool.submit(copy_context().run, batch.advance, PROGRESS_SECONDS / 5)
+                    running[work] = batch
                 if not running:
                     break
                 for ended in wait(running, _LOOK_SECONDS, FIRST_COMPLETED).done:
