@@ -28,8 +28,9 @@ because the invariant may contain states that are not reachable.
 - LLVM, NumPy, CPython and the machine.
 
 **What a certificate does not cover:** witnesses, the counts in a report, liveness, and properties
-that Z3 has proved before the search. An undefined expression can go unreported if only a state with
-fewer messages evaluates it. The properties then hold whatever value that expression takes.
+that Z3 has proved before the search. For a refinement, CPython checks the images of the initial
+states. An undefined expression can go unreported if only a state with fewer messages evaluates it.
+The properties then hold whatever value that expression takes.
 
 Read in this order:
 
