@@ -4,6 +4,7 @@ import itertools
 import random
 from dataclasses import replace
 
+import numpy as np
 import pytest
 
 from ionian.model_check.explore.certify.checker import checking
@@ -23,7 +24,7 @@ from tests.model_check.explore.search.boxes.random_clusters import (
     cluster,
     small_protocols,
 )
-from tests.model_check.explore.search.boxes.small_clusters import CASES, SWITCH, safe
+from tests.model_check.explore.search.boxes.small_clusters import CASES, HEAR, SWITCH, safe
 from tests.tiers import long_except
 
 
@@ -171,3 +172,31 @@ def test_a_spec_that_is_not_symmetric_is_not_renamed(load_spec):
     dictator = spec(quorums={"node": lambda size: (frozenset({0}),)})
     assert "elements of Node apart" in objection(dictator, certificate)
     assert "of Round apart" in objection(spec(), replace(certificate, sorts=spec.ir.sorts))
+
+
+@pytest.mark.parametrize(
+    "further",
+    [
+        action("heed", "n: Node, m: Ask", ["m in self.asks"], ["self.on[n] = True"]),
+        action("send", "n: Node", ["len(self.asks) >= 0"], ["self.asks |= {Ask(n, Round(0))}"]),
+    ],
+    ids=["an ignored message has an effect", "a step sends what it may already see"],
+)
+def test_a_forged_claim_that_a_message_does_not_matter(further, load_spec):
+    certificate = of_boxes(load_spec(CASES["echo"]).Cluster(), symmetry=False)
+    protocol = load_spec(CASES["echo"] + further).Cluster()
+    forged = replace(certificate, node=protocol.ir.variable("on").keys[0])
+    assert not is_valid(protocol, forged)
+    assert "ignores a message" in objection(protocol, forged)
+
+
+def test_a_forged_box_does_not_reuse_the_exits_of_one_with_more_messages(load_spec):
+    send = action("send", "n: Node", [], ["self.replies |= {Reply(n, True)}"])
+    protocol = load_spec(cluster(send, HEAR, safe("True"))).Cluster()
+    certificate = of_boxes(protocol)
+    assert not objection(protocol, certificate)
+    box, end = list_at(certificate, certificate.entries[0]), len(certificate.data)
+    box[BoxEntry.MESSAGES], box[BoxEntry.LINKS] = end + 1, end + 3
+    data = np.append(certificate.data, [1, 0, 0, len(box), *box])
+    forged = replace(certificate, data=data, entries=np.append(certificate.entries, end + 4))
+    assert "successor" in objection(protocol, forged)
