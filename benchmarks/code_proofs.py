@@ -1,8 +1,7 @@
 """`python -m benchmarks.code_proofs [CHECKOUT]`: the proofs of the code.
 
-CHECKOUT is a folder with d62713c0, as `git worktree add` makes one. The proofs are compared with
-its proof of Raft for three nodes, in processor time. `benchmarks.in_turns` compares the speed of
-the core.
+CHECKOUT is a folder with e79ec7dc, as `git worktree add` makes one. Each proof of Raft is compared
+with the same proof there, in processor time. `benchmarks.in_turns` compares the speed of the core.
 """
 
 from __future__ import annotations
@@ -44,6 +43,7 @@ A row with a function repeats the first proof after a change to that function.
 
 {rows}
 """
+_WHOLE = "`ionian prove impl raft`"
 _CHANGED = {
     "handle_request_vote": "election.py",
     "advance": "core.py",
@@ -80,10 +80,10 @@ def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> R
     return Run(time.perf_counter() - began, used, memory)
 
 
-def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
+def _after_a_change(function: str, cache: Path, nodes: str, checkout: Path) -> Run:
     """The function calls a new helper."""
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(ROOT / "impl", Path(folder, "impl"))
+        shutil.copytree(checkout / "impl", Path(folder, "impl"))
         file = Path(folder, "impl", "raft", _CHANGED[function])
         lines = file.read_text(encoding="utf-8").splitlines()
         head = next(i for i, line in enumerate(lines) if f"def {function}(" in line)
@@ -91,11 +91,20 @@ def _after_a_change(function: str, cache: Path, nodes: str) -> Run:
         lines.insert(end + 1, lines[head].partition("def")[0] + "    _helper()")
         lines.append("def _helper(): pass")
         file.write_text("\n".join(lines), encoding="utf-8")
-        run = run_command(f"prove impl raft{nodes}", Path(folder), cache)
+        run = run_command(f"prove impl raft{nodes}", Path(folder), cache, checkout)
     result = json.loads((cache / "result.json").read_text(encoding="utf-8"))
     if all(obligation["reused"] for obligation in result["obligations"]):
         raise BenchmarkError(f"the change to {function} has reached no obligation")
     return run
+
+
+def _proofs_of_raft(checkout: Path, nodes: str) -> dict[str, Run]:
+    """Without a cache, and then after each change."""
+    with tempfile.TemporaryDirectory() as name:
+        runs = {_WHOLE: run_command(f"prove impl raft{nodes}", checkout, Path(name), checkout)}
+        for function in _CHANGED:
+            runs[f"`{function}`"] = _after_a_change(function, Path(name), nodes, checkout)
+    return runs
 
 
 def _ratio(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
@@ -107,26 +116,18 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     """The section of the page, and whether something failed."""
     nodes = " --nodes 1" if quick else ""
     fixed = "prove impl raft --fresh" + (nodes or " --nodes 3")
-    with tempfile.TemporaryDirectory() as name:
-        cache = Path(name)
-        raft = run_command(f"prove impl raft{nodes}", ROOT, cache)
-        again = {function: _after_a_change(function, cache, nodes) for function in _CHANGED}
-        three = run_command(fixed, ROOT, cache)
-        paxos = run_command(f"prove impl paxos{nodes}", ROOT, cache)
-        before = None if checkout == ROOT else run_command(fixed, checkout, cache, checkout)
-    targets = target("Raft: under 2 GB", [("", f"{raft.memory / 1e6:.0f} MB", raft.memory < 2e9)])
-    if before is not None:
-        targets += _ratio("Raft with 3 nodes, beside d62713c0", 1 / 5, three, before)
-        targets += _ratio("Raft by default, beside d62713c0", 1, raft, before)
-    for function, run in again.items():
-        targets += _ratio(f"after a change to {function}, beside the whole proof", 1 / 5, run, raft)
+    runs = _proofs_of_raft(ROOT, nodes)
+    memory = runs[_WHOLE].memory
+    targets = target("Raft: under 2 GB", [("", f"{memory / 1e6:.0f} MB", memory < 2e9)])
+    if checkout != ROOT:
+        for work, before in _proofs_of_raft(checkout, nodes).items():
+            targets += _ratio(f"{work}, beside e79ec7dc", 1, runs[work], before)
     print_targets(targets)
-    runs = {
-        "`ionian prove impl raft`": raft,
-        **{f"`{function}`": run for function, run in again.items()},
-        "`ionian prove impl raft --nodes 3`": three,
-        "`ionian prove impl paxos`": paxos,
-    }
+    with tempfile.TemporaryDirectory() as name:
+        runs["`ionian prove impl raft --nodes 3`"] = run_command(fixed, ROOT, Path(name))
+        runs["`ionian prove impl paxos`"] = run_command(
+            f"prove impl paxos{nodes}", ROOT, Path(name)
+        )
     rows = [
         (work, f"{run.seconds:.0f}", f"{run.processor_seconds:.0f}", f"{run.memory / 1e6:.0f} MB")
         for work, run in runs.items()
@@ -143,7 +144,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     asked, others = parser.parse_known_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():
-        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR d62713c0`")
+        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR e79ec7dc`")
     return publish(PERFORMANCE, lambda quick: measure(checkout, quick), others)
 
 

@@ -34,7 +34,7 @@ _WIDTH: Final = 76
 def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
     """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError.
 
-    That of Raft for ANY_SIZE includes changes of members. With `members`, it has only these.
+    That of Raft for ANY_SIZE includes membership changes. A given size has them with `members`.
     """
     if name not in PROVABLE:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
@@ -117,7 +117,8 @@ def reproduction(proof: CodeProof) -> str:
     outcome, subject = proof.refuted, proof.subject
     assert outcome is not None, "the proof is refuted"
     assert outcome.counterexample is not None, "so is this obligation"
-    call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {outcome.name!r}"
+    name = outcome.counterexample.call or outcome.name
+    call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {name!r}"
     lines = ["from ionian.conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
     for item in _unbroken_parts(outcome.counterexample.inputs):
         if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():

@@ -14,10 +14,11 @@ from ionian.conformance.against.crew import Crew
 from ionian.conformance.against.proof import Proof, Prover, Status
 from ionian.conformance.against.versions import Versions
 from ionian.conformance.campaign import Campaign
-from ionian.conformance.code_proofs import PROVABLE
+from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE
 from ionian.model_check.shared.words.wording import abridged, counted, listed, number
 
 PROOF_NODES = 3
+"""From this size of the runs on, the proof is the default one, for any size."""
 """The proof has this many nodes, unless the runs have fewer. Its paths multiply with each node."""
 
 
@@ -167,7 +168,8 @@ class Ladder:
         own = filter(self._versions.is_own, self._versions.changed_files)
         changes_the_core = any(not file.startswith("impl/host/") for file in own)
         if changes_the_core and self.proof.status is not Status.MISSING:
-            nodes = min(self._campaign.nodes or PROOF_NODES, PROOF_NODES)
+            nodes = self._campaign.nodes or PROOF_NODES
+            nodes = nodes if nodes < PROOF_NODES else DEFAULT_NODES
             self.proof = Proof(Status.STOPPED, nodes)
             self._prover = Prover(self._campaign.subject.name, nodes)
             stack.callback(self._prover.stop)

@@ -43,7 +43,7 @@ class _Name(click.Choice[str]):
 @click.option(
     "--members",
     is_flag=True,
-    help="Prove only raft's changes of members, among --nodes ids (default: 3).",
+    help="Prove raft with membership changes among only --nodes ids (default: 3).",
 )
 @click.option(
     "--jobs",
@@ -86,8 +86,8 @@ def prove_impl(
 
     NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
     any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
-    the invariant holds again. A second run repeats only what a change can reach.
-    proofs/code/README.md has the argument.
+    the invariant holds again. Code that no path reaches must belong to a named exclusion. A second
+    run repeats only what a change can reach. proofs/code/README.md has the argument.
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
     """

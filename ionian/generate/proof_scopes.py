@@ -6,7 +6,7 @@ from pathlib import Path
 
 from ionian.model_check.symbolic.proving.scope import Limit
 from ionian.proofs.code.paxos.scope import SCOPE as PAXOS
-from ionian.proofs.code.raft.members.scope import SCOPE as RAFT
+from ionian.proofs.code.raft.scope import SCOPE as RAFT
 
 PAGE = Path(__file__).parents[2] / "docs" / "evidence.md"
 

@@ -188,7 +188,7 @@ def prove_impl(
     Args:
         name: `raft` or `paxos`.
         nodes: The number of fixed members, from 1 to 5. None proves any number, and for Raft
-            also changes of members among 3 ids.
+            also membership changes among any number of ids.
         members: Prove only the changes of Raft's members, among `nodes` ids, by default 3.
         timeout: Seconds for one query to the solver.
         seed: Chooses the paths that CPython replays.

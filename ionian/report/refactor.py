@@ -177,6 +177,7 @@ class _Report:
     def _proof(self) -> Iterator[str]:
         proof, place = self._refactor.proof, self._campaign.subject.place
         obligations = counted(proof.obligations, "obligation")
+        size = "any size" if proof.any_size else counted(proof.nodes, "node")
         match proof.status:
             case Status.MISSING:
                 yield f"{place} has no proof of its code"
@@ -188,9 +189,9 @@ class _Report:
                 yield f"stopped after {counted(proof.proved, 'obligation')}"
             case Status.PROVED if self._is_brief:
                 left_out = listed(abridged(self._names(LEFT_OUT_OF_PROOF), 1))
-                yield f"proved for {counted(proof.nodes, 'node')}, but it leaves out {left_out}"
+                yield f"proved for {size}, but it leaves out {left_out}"
             case Status.PROVED:
-                yield f"proved for {counted(proof.nodes, 'node')}: {obligations}"
+                yield f"proved for {size}: {obligations}"
                 yield _repeated(proof.obligations, proof.reused)
                 yield f"it leaves out {', '.join(self._names(LEFT_OUT_OF_PROOF))}"
             case Status.REFUTED:
@@ -199,6 +200,8 @@ class _Report:
                 yield f"broken: {proof.refutation.claim}"
             case Status.NOT_APPLICABLE:
                 yield "does not apply to this code, so the rest decides"
+            case Status.OPEN if proof.proved == proof.obligations:
+                yield "open, because unreached code belongs to no exclusion"
             case Status.OPEN:
                 yield f"{proof.obligations - proof.proved} of {obligations} are open"
         if proof.status in (Status.NOT_APPLICABLE, Status.OPEN):
@@ -308,7 +311,7 @@ class _Report:
         if refactor.verdict == "diverges":
             return f"{context.command} --seed {self._campaign.seed} --full (this run as Python)"
         if refactor.proof.status in (Status.REFUTED, Status.OPEN):
-            option = f" --nodes {refactor.proof.nodes}"
+            option = "" if refactor.proof.any_size else f" --nodes {refactor.proof.nodes}"
             return f"ionian prove impl {self._campaign.subject.name}{option} (shows the details)"
         if self._room < _MOST_EVENTS or refactor.behaviour.examples:
             return "add --full to see all, and each run as Python"

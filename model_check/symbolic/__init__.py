@@ -15,5 +15,6 @@ The folders, from the bottom up:
 - `paths/`: follows one path and asks Z3, or replays it on plain inputs.
 - `code/`: gives the functions bodies that can take such values, for the time of a proof.
 - `shapes/`: arbitrary objects. `spec/`: the steps of a spec on the same values.
+- `coverage/`: which code may stay unreached.
 - `proving/`: obligations, their outcomes, and a whole proof.
 """

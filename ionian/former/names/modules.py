@@ -102,6 +102,8 @@ MOVED = {
     "proofs.progress.raft_lemmas": "proofs.raft.progress.lemmas",
     "conformance.paxos.proof": "proofs.code.paxos",
     "conformance.raft.proof": "proofs.code.raft",
+    "model_check.symbolic.values.groups": "model_check.symbolic.values.crowds",
+    "proofs.code.raft.members.scope": "proofs.code.raft.members.obligations",
     # The programs around the proofs
     **_into("proofs", "shipped_proofs", "catalogue examples rules"),
     **_into("proofs", "generate", "ledger second_solver"),

@@ -5,7 +5,8 @@ rewritten body that asks `hooks.py` for these. The classes and the modules stay 
 
 - `live.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
 - `rewriting.py`, `syntax.py` and `blocks.py` change a body. `calls.py` has the built-ins that it
-  may call. `crowd_calls.py` has them for any number of nodes.
+  may call. `crowd_calls.py` has them for any number of nodes, and `node_loops.py` finds the loops
+  that do the same.
 - `loops.py` has the rules for loops without a bound. `merging.py`, `joins.py` and `blending.py`
   save paths, and so does `restarts.py`.
 - `admission.py` lists the classes and constants that the code may have. `attributes.py` hides the

@@ -16,7 +16,6 @@ from ionian.model_check.symbolic.values.crowds import (
     CrowdSet,
     Union,
 )
-from ionian.model_check.symbolic.values.groups import Group
 from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.shares import Share
@@ -25,7 +24,7 @@ from ionian.model_check.symbolic.values.streams import Stream
 from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View
 from ionian.model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
-_MODELS = (Choice, Counts, Deque, Group, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
+_MODELS = (Choice, Counts, Deque, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
 _CROWDS = (CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union)
 _OTHERS = (Bool, Bytes, Int, Text, logging.getLogger())
 GUARDED = {"args", *[name for each in (*_MODELS, *_CROWDS, *_OTHERS) for name in dir(each)]}

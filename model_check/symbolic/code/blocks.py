@@ -1,26 +1,37 @@
-"""Marks the blocks of a function, so that a proof can list the lines that no path reaches."""
+"""Marks the statements and branches of a function, so that a proof knows which ones it reaches.
+
+A branch is also an omitted `else`, and each part of an expression that Python may skip: an arm of
+a conditional expression, a later operand of `and` or `or`, the body of a lambda or comprehension.
+"""
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Enum
 from typing import NamedTuple
 
+from ionian.model_check.symbolic.code.syntax import has
+
 _COMPOUND = (ast.If, ast.For, ast.While, ast.Try, ast.With, ast.Match)
+EXITS = (ast.Return, ast.Raise, ast.Break, ast.Continue)
+Definition = ast.FunctionDef | ast.Lambda
 
 
 class Block(NamedTuple):
-    """Statements that run one after the other. It keeps its name when lines move."""
+    """Statements that run one after the other, or a branch. It keeps its name when lines move."""
 
     function: str
     number: int
 
 
-class Lines(NamedTuple):
-    """Where a block stands."""
+class Kind(Enum):
+    """What a block is, in the words of a report."""
 
-    file: str
-    numbers: list[int]
+    STATEMENTS = "this statement"
+    EXPRESSION = "a branch within this line"
+    OMITTED_ELSE = "the case in which this condition is false"
 
 
 class Mark(ast.Pass):
@@ -29,41 +40,112 @@ class Mark(ast.Pass):
     block: Block
 
 
-def mark_blocks(function: ast.FunctionDef, name: str) -> dict[Block, list[int]]:
-    """Put a mark before each block. Returns the lines of each."""
-    lines: dict[Block, list[int]] = {}
+@dataclass(frozen=True)
+class Piece:
+    """The source of a block."""
 
-    def begin(statement: ast.stmt) -> Mark:
-        mark = ast.copy_location(Mark(), statement)
-        mark.block = Block(name, len(lines))
-        lines[mark.block] = []
+    kind: Kind
+    nodes: list[ast.stmt | ast.expr]
+    """An omitted `else` has only its mark."""
+
+    @property
+    def lines(self) -> list[int]:
+        """Of a compound statement, only the first line counts."""
+        found: list[int] = []
+        for node in self.nodes:
+            is_whole = not isinstance(node, (*_COMPOUND, ast.FunctionDef, Mark))
+            last = node.end_lineno if is_whole else None
+            found += range(node.lineno, (last or node.lineno) + 1)
+        return found
+
+
+@dataclass(frozen=True)
+class Marked:
+    """The source of a function, with its marks."""
+
+    name: str
+    file: str
+    tree: Definition
+    pieces: dict[Block, Piece]
+
+
+def mark_of(node: ast.AST) -> Mark | None:
+    """That of an expression which is a branch, or that of the omitted `else` of an `if`."""
+    return getattr(node, "mark", None)
+
+
+def _is_docstring(statement: ast.stmt) -> bool:
+    return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
+
+
+def mark_blocks(function: Definition, name: str) -> dict[Block, Piece]:
+    """Put the marks into a function."""
+    marker = _Marker(name)
+    body: Sequence[ast.AST] = [function]
+    if isinstance(function, ast.FunctionDef):
+        body = function.body = marker.marked(function.body)
+    for node in [inner for each in body for inner in ast.walk(each)]:
+        for branch in _branches_of(node):
+            vars(branch)["mark"] = marker.begin(Piece(Kind.EXPRESSION, [branch]), branch)
+    return marker.pieces
+
+
+def _branches_of(node: ast.AST) -> list[ast.expr]:
+    match node:
+        case ast.IfExp():
+            return [node.body, node.orelse]
+        case ast.BoolOp():
+            return node.values[1:]
+        case ast.Compare():
+            return [later for later in node.comparators[1:] if has(ast.Call, later)]
+        case ast.Lambda():
+            return [node.body]
+        case ast.GeneratorExp() | ast.ListComp() | ast.SetComp():
+            return [node.elt]
+        case ast.DictComp():
+            return [node.key]
+    return []
+
+
+class _Marker:
+    def __init__(self, name: str) -> None:
+        self._name = name
+        self.pieces: dict[Block, Piece] = {}
+
+    def begin(self, piece: Piece, place: ast.AST) -> Mark:
+        mark = ast.copy_location(Mark(), place)
+        mark.block = Block(self._name, len(self.pieces))
+        self.pieces[mark.block] = piece
         return mark
 
-    function.body = _marked(function.body, begin, lines)
-    return lines
+    def marked(self, body: list[ast.stmt]) -> list[ast.stmt]:
+        found: list[ast.stmt] = []
+        piece = None
+        for statement in body:
+            if _is_docstring(statement):
+                found.append(statement)
+                continue
+            if piece is None:
+                piece = Piece(Kind.STATEMENTS, [])
+                found.append(self.begin(piece, statement))
+            found.append(statement)
+            piece.nodes.append(statement)
+            self._mark_within(statement, is_last=statement is body[-1])
+            if isinstance(statement, (*_COMPOUND, *EXITS)) or has(ast.Call, statement):
+                piece = None  # it may have returned, or raised an error
+        return found
 
-
-def _marked(
-    body: list[ast.stmt], begin: Callable[[ast.stmt], Mark], lines: dict[Block, list[int]]
-) -> list[ast.stmt]:
-    found: list[ast.stmt] = []
-    mark = None
-    for statement in body:
-        if isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant):
-            found.append(statement)  # a docstring, or `...`
-            continue
-        if mark is None:
-            mark = begin(statement)
-            found.append(mark)
-        found.append(statement)
-        is_simple = not isinstance(statement, (*_COMPOUND, ast.FunctionDef))
-        last = statement.end_lineno if is_simple else None
-        lines[mark.block] += range(statement.lineno, (last or statement.lineno) + 1)
+    def _mark_within(self, statement: ast.stmt, is_last: bool) -> None:
+        if not isinstance(statement, (*_COMPOUND, ast.FunctionDef)):
+            return
         clauses = [*getattr(statement, "handlers", ()), *getattr(statement, "cases", ())]
-        for owner in [] if is_simple else [statement, *clauses]:
+        for owner in [statement, *clauses]:
             for part in ("body", "orelse", "finalbody"):
                 if getattr(owner, part, None):
-                    setattr(owner, part, _marked(getattr(owner, part), begin, lines))
-        if isinstance(statement, _COMPOUND):
-            mark = None  # it may have returned
-    return found
+                    setattr(owner, part, self.marked(getattr(owner, part)))
+        if not isinstance(statement, ast.If) or statement.orelse:
+            return
+        if is_last or not isinstance(statement.body[-1], EXITS):  # else the next statement has it
+            piece = Piece(Kind.OMITTED_ELSE, [])
+            mark = vars(statement)["mark"] = self.begin(piece, statement)
+            piece.nodes.append(mark)

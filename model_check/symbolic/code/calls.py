@@ -31,7 +31,6 @@ from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.choices import as_int, resolve, truth, type_of
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import counts
-from ionian.model_check.symbolic.values.groups import Group
 from ionian.model_check.symbolic.values.iterables import for_one_reading
 from ionian.model_check.symbolic.values.lists import (
     Deque,
@@ -309,8 +308,6 @@ def _bisect(plain: Any) -> Any:
 
 def _tuple(given: Iterable[object] = ()) -> Iterable[object]:
     values = resolve(given)
-    if type(values) is Group:
-        return values
     return tuple(item for item in iterated(to_iterate(values)))
 
 

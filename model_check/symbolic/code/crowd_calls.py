@@ -28,7 +28,7 @@ from ionian.model_check.symbolic.values.lists import List
 from ionian.model_check.symbolic.values.rows import Rows, as_set, demand, refuse
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import Stream
-from ionian.model_check.symbolic.values.tables import Dict
+from ionian.model_check.symbolic.values.tables import Dict, Set
 from ionian.model_check.symbolic.values.terms import Opaque, all_of, implies, not_
 
 _HOLDER = "node with the extreme"
@@ -39,9 +39,9 @@ def is_crowd(values: object) -> bool:
     return isinstance(values.source if type(values) is Stream else values, Crowd)
 
 
-def rows_of(values: Crowd | Stream) -> Rows:
+def rows_of(values: Crowd | Stream, reads_all: bool = False) -> Rows:
     """All items. This uses an iterator up."""
-    return values.of_all_nodes() if isinstance(values, Stream) else values.yielded()
+    return values.of_all_nodes(reads_all) if isinstance(values, Stream) else values.yielded()
 
 
 def _sum(rows: Rows, start: int = 0) -> int:
@@ -72,7 +72,7 @@ def _dict(rows: Rows) -> CrowdDict:
 
 def from_keys(rows: Rows, value: object) -> CrowdDict:
     """`dict.fromkeys`."""
-    found = replace(rows, extra=()).of_ids()
+    found = replace(rows, extra=(), repeats=0).of_ids()
     for present, key in rows.extra:
         found = replace(
             found, extra=(*found.extra, (all_of(present, not_(found.has_id(key))), key))
@@ -83,13 +83,15 @@ def from_keys(rows: Rows, value: object) -> CrowdDict:
 def _extreme(is_max: bool, rows: Rows, *, key: Any = None, **default: object) -> object:
     if rows.size() == 0:
         return max((), **default)  # type: ignore[call-overload]  # the default, or Python's error
-    if not rows.cluster.has_a_spare or rows.extra or now.path.uses[_HOLDER]:
+    cluster = rows.cluster
+    has_a_spare = cluster.has_a_spare and not now.path.uses[_HOLDER]
+    if rows.extra or not (has_a_spare or cluster.is_bounded):
         return _sorted(rows, key=key, reverse=is_max)[0]
     # Some node has the extreme item. The spare watched node is chosen to be that one.
     ranks = rows.each(lambda item: _ordered(item if key is None else key(item)))
     now.run.settle()
     now.run.approximate()
-    place = resolve(one_of(_HOLDER, 0, 1))
+    place = resolve(one_of(_HOLDER, *range(len(cluster) if cluster.is_bounded else 2)))
     present, best = ranks.watched[place]
     beats: Callable[..., object] = operator.gt if is_max else operator.lt
     now.run.assume(present)
@@ -131,26 +133,38 @@ def with_crowds(
         return model
 
     def call(*arguments: Any, **named: object) -> Any:
+        if len(arguments) == 1:
+            arguments = (resolve(arguments[0]),)
         if not arguments or not is_crowd(arguments[0]):
             return model(*arguments, **named)
         if named.get("key") is not None:
             named["key"] = callee(named["key"])
-        return MODELS[plain](rows_of(arguments[0]), *arguments[1:], **named)
+        rows = rows_of(arguments[0], reads_all=plain not in (any, all))
+        return MODELS[plain](rows, *arguments[1:], **named)
 
     return call
 
 
-def collected(into: object, source: Crowd, make: Callable[[Any], Any], is_dict: bool) -> Crowd:
-    """The container after `for x in source: into.append(...)`, or after `into[...] = ...`.
+def fills(into: object, source: object, kind: str) -> bool:
+    """Whether `collected` is for this loop."""
+    return (
+        isinstance(source, Crowd) and type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
+    )
+
+
+def collected(
+    into: List | Set | Dict, source: Crowd, round_for: Callable[[Any], Any], may_skip: bool
+) -> Crowd:
+    """The container after a loop whose rounds each add an item (`node_loops.py`).
 
     The result takes the place of the old container, which refuses each further use.
     """
-    if not isinstance(into, List | Dict) or type(into) is not (Dict if is_dict else List):
-        refuse("a loop that fills this container")
     before = into.copy()
     into.changes()
     setattr(into, into.parts[0], Opaque())
-    rows = source.yielded().each(make)
+    rows = source.yielded().each(lambda x: round_for(x)[0], round_for if may_skip else None)
+    if isinstance(before, Set):
+        return CrowdSet(as_set(rows)).union(before)
     if not isinstance(before, Dict):
         return CrowdList(rows) + before
     found = _dict(rows)

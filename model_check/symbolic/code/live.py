@@ -28,7 +28,7 @@ from ionian.folders import path_of
 from ionian.model_check.symbolic.code import admission, hooks
 from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.assignments import assignments_to
-from ionian.model_check.symbolic.code.blocks import Block, Lines
+from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.imports import read_from_outside
 from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -233,15 +233,10 @@ class Program(hooks.Program):
             parts += [home[used] for used in sorted(_names_in(function) & home.keys())]
         return [(name, part) for part in parts]
 
-    def lines(self) -> dict[Block, Lines]:
-        """The file and the lines of each block of the package."""
+    def sources(self) -> list[Marked]:
+        """Each function, with its blocks. Raises Undecided."""
         with self.rewritten():
-            return {
-                block: Lines(found.code.co_filename, lines)
-                for function, found in self._rewritten.items()
-                if function in self._names and function.__module__.startswith(self.package)
-                for block, lines in found.lines.items()
-            }
+            return [self._rewritten[function].source for function in self._names]
 
     def owns(self, file: str) -> bool:
         """Whether a file has a function that was rewritten."""

@@ -12,13 +12,12 @@ from pathlib import Path
 from types import CodeType
 
 from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.code.blocks import Block, mark_blocks
+from ionian.model_check.symbolic.code.blocks import Definition, Marked, mark_blocks
 from ionian.model_check.symbolic.code.rewriting import Rewriter
 from ionian.model_check.symbolic.code.syntax import HOOKS
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language.errors import short_path
 
-Definition = ast.FunctionDef | ast.Lambda
 _SCALARS = {"bool", "int", "int | None"}
 
 
@@ -27,7 +26,7 @@ class Rewritten:
     """A function, ready for a proof."""
 
     code: CodeType
-    lines: dict[Block, list[int]]
+    source: Marked
     merges: bool
     """Whether it seems to compute a number or a flag without an effect. This is only a hint."""
 
@@ -72,9 +71,11 @@ class Source:
 
     def rewritten(self, code: CodeType, name: str) -> Rewritten:
         """The rewritten form of a function of this file. Its blocks get the name."""
-        node = pickle.loads(pickle.dumps(self._definition(code)))  # much faster than deepcopy
-        lines = mark_blocks(node, name) if isinstance(node, ast.FunctionDef) else {}
-        return Rewritten(self._compiled(node, code, name), lines, _merges(node))
+        pickled = pickle.dumps(self._definition(code))  # much faster than deepcopy
+        node, kept = pickle.loads(pickled), pickle.loads(pickled)
+        mark_blocks(node, name)
+        source = Marked(name, self._file, kept, mark_blocks(kept, name))
+        return Rewritten(self._compiled(node, code, name), source, _merges(node))
 
     def _definition(self, code: CodeType) -> Definition:
         place = code.co_name, code.co_firstlineno

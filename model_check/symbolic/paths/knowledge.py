@@ -89,7 +89,7 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
 
     Both must have the same facts about all indexes.
     """
-    if [tally.role for tally in a.tallies] != [tally.role for tally in b.tallies]:
+    if _kinds_of_tallies(a) != _kinds_of_tallies(b):
         raise Unlike
     found = Knowledge(
         tallies=[y.unless(is_a, x) for x, y in zip(a.tallies, b.tallies, strict=True)],
@@ -117,6 +117,10 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
     for block in mine | theirs:
         found.marks.append((block, ite(is_a, mine.get(block, False), theirs.get(block, False))))
     return found
+
+
+def _kinds_of_tallies(way: Knowledge) -> list[tuple[str, bool]]:
+    return [(tally.role, tally.among is None) for tally in way.tallies]
 
 
 def _by_block(way: Knowledge) -> dict[tuple[str, int], bool]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 import importlib
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
@@ -20,7 +21,7 @@ import z3
 
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.symbolic.code.blocks import Block
+from ionian.model_check.symbolic.code.blocks import Block, Marked
 from ionian.model_check.symbolic.code.live import Program
 from ionian.model_check.symbolic.proving.obligations import Obligation, Subject
 from ionian.model_check.symbolic.proving.results import Outcome
@@ -35,6 +36,7 @@ _FOLDERS = 24
 class _Kept(msgspec.Struct, frozen=True):
     digests: dict[str, str]
     reached: set[Block]
+    skipped: set[Block]
     lemmas: set[str]
     paths: int
     replays: int
@@ -56,10 +58,14 @@ def digest_of_sources(packages: tuple[str, ...]) -> str:
 class Cache:
     """The proved obligations of one subject. A file that is damaged or unwritable is left out."""
 
-    def __init__(self, program: Program, subject: Subject, seed: int) -> None:
+    def __init__(
+        self, program: Program, subject: Subject, seed: int, sources: Sequence[Marked] = ()
+    ) -> None:
         self._program = program
+        # The compiler drops some dead code, so equal bytecode may have other blocks.
+        self._blocks = {each.name: _name_for(_form_of(each)) for each in sources}
         key = digest_of_sources(subject.sources), program.outline, subject.name, subject.nodes, seed
-        self._folder = cache_root() / "code-proofs" / _name_for((key, subject.changing_ids))
+        self._folder = cache_root() / "code-proofs" / _name_for((key, subject.has_changes))
 
     def find(self, obligation: Obligation) -> Outcome | None:
         """The outcome of an earlier proof that still holds."""
@@ -76,7 +82,7 @@ class Cache:
             return
         digests = self._digests_of(self._program.dependencies(outcome.executed))
         counts = outcome.paths, outcome.replays, outcome.compared
-        new = _Kept(digests, outcome.reached, outcome.lemmas, *counts)
+        new = _Kept(digests, outcome.reached, outcome.skipped, outcome.lemmas, *counts)
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
         with suppress(OSError, IonianError):
             if not self._folder.exists():
@@ -84,7 +90,7 @@ class Cache:
             write_file(self._file(outcome), msgspec.json.encode([new, *older][:_VERSIONS]).decode())
 
     def _digests_of(self, functions: set[str]) -> dict[str, str]:
-        return {name: self._program.digest(name) for name in functions}
+        return {name: self._program.digest(name) + self._blocks.get(name, "") for name in functions}
 
     def _file(self, outcome: Outcome) -> Path:
         return self._folder / f"{_name_for((outcome.name, outcome.node))}.json"
@@ -102,6 +108,10 @@ class Cache:
             for file in old.glob("*.json"):
                 file.unlink()
             old.rmdir()
+
+
+def _form_of(function: Marked) -> list[list[str]]:
+    return [[type(node).__name__ for node in each.nodes] for each in function.pieces.values()]
 
 
 def _name_for(key: object) -> str:

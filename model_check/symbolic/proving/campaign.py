@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import gc
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Container, Generator, Iterable
 from contextlib import closing
 from functools import partial
 
 from ionian.model_check.shared.process.workers import Worker, share
-from ionian.model_check.symbolic.code.blocks import Block, Lines
+from ionian.model_check.symbolic.code.blocks import Block, Kind, Marked, Piece
 from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.coverage.exclusions import Unreached, unreached_in
+from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving.cache import Cache, digest_of_sources
-from ionian.model_check.symbolic.proving.obligations import Settings, Subject
+from ionian.model_check.symbolic.proving.obligations import Coverage, Settings, Subject
 from ionian.model_check.symbolic.proving.prover import prove
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -30,10 +32,10 @@ def prove_all(
     began = time.perf_counter()
     subject = load()
     program = Program(subject.package)
-    cache = Cache(program, subject, settings.seed)
     proof = CodeProof(subject, settings=settings, began=began)
-    lines = _lines_of(program)  # now, because the user may edit the files while the proof runs
-    may_reuse = lines is not None and program.is_transparent and not settings.fresh
+    names = _names_in(program)  # now, because the user may edit the files while the proof runs
+    cache = Cache(program, subject, settings.seed, names.functions if names else ())
+    may_reuse = names is not None and program.is_transparent and not settings.fresh
     due = []
     for number, obligation in enumerate(subject.obligations):
         kept = cache.find(obligation) if may_reuse else None
@@ -43,35 +45,64 @@ def prove_all(
             proof.outcomes.append(kept)
     try:
         progress(proof)
-        with closing(_outcomes(load, program, subject, due, settings)) as outcomes:
-            for outcome in outcomes:
-                if program.is_transparent:
-                    cache.keep(outcome)
-                proof.outcomes.append(outcome)
-                progress(proof)
-                if outcome.counterexample is not None:
-                    break
+        while due := due or _reopen_for_lost_blocks(proof):
+            with closing(_outcomes(load, program, proof, due)) as outcomes:
+                for outcome in outcomes:
+                    if program.is_transparent:
+                        cache.keep(outcome)
+                    proof.outcomes.append(outcome)
+                    progress(proof)
+                    if outcome.counterexample is not None:
+                        break
+            due = []
     except KeyboardInterrupt:
         proof.stopped = "interrupted"
     proof.outcomes.sort(key=lambda outcome: (outcome.node, outcome.name))
-    if proof.proved and lines is not None:
-        _note_lines(proof, lines)
+    if proof.proved and names is not None:
+        _note_lines(proof, names)
     proof.seconds = time.perf_counter() - began
     return proof
 
 
+def _reached_by(proof: CodeProof) -> set[Block]:
+    return {block for outcome in proof.proved for block in outcome.reached}
+
+
+def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
+    """A kept outcome may have left a block to an obligation that no longer reaches it."""
+    obligations, reached = proof.subject.obligations, _reached_by(proof)
+    stale = [each for each in proof.proved if each.is_reused and not each.skipped <= reached]
+    if not stale or len(proof.proved) < len(obligations):
+        return []
+    proof.outcomes.remove(min(stale, key=lambda each: each.paths))
+    return [obligations.index(each) for each in proof.unfinished]
+
+
+def _prover(
+    program: Program, subject: Subject, settings: Settings, reached: set[Block]
+) -> Callable[[int], Outcome]:
+    def prove_one(number: int) -> Outcome:
+        outcome = prove(program, subject, subject.obligations[number], settings, reached)
+        reached.update(outcome.reached if outcome.is_proved else ())
+        return outcome
+
+    return prove_one
+
+
 def _outcomes(
-    load: Load, program: Program, subject: Subject, due: list[int], settings: Settings
+    load: Load, program: Program, proof: CodeProof, due: list[int]
 ) -> Generator[Outcome, None, None]:
+    subject, settings, reached = proof.subject, proof.settings, _reached_by(proof)
     if not settings.jobs:
-        return (prove(program, subject, subject.obligations[number], settings) for number in due)
+        prove_one = _prover(program, subject, settings, reached)
+        return (prove_one(number) for number in due)
 
     def lost(number: int, reason: str, seconds: float) -> Outcome:
         obligation = subject.obligations[number]
         doubt = Doubt(reason, "start again with more free memory", is_open_claim=True)
         return Outcome(obligation.name, obligation.node, seconds=seconds, doubts=[doubt])
 
-    begin = partial(_begin, load, settings, _identity(program, subject))
+    begin = partial(_begin, load, settings, _identity(program, subject), reached)
     return share(due, partial(Worker, begin, lost), settings.jobs)
 
 
@@ -79,29 +110,64 @@ def _identity(program: Program, subject: Subject) -> object:
     return program.outline, program.digests, digest_of_sources(subject.sources)
 
 
-def _begin(load: Load, settings: Settings, expected: object) -> Callable[[int], Outcome]:
+def _begin(
+    load: Load, settings: Settings, expected: object, reached: set[Block]
+) -> Callable[[int], Outcome]:
     """A worker reads the files anew. Its outcomes count only if it finds the same code."""
     gc.set_threshold(100_000)  # most objects are terms, which stay; a higher one costs memory
     subject = load()
     program = Program(subject.package)
     if _identity(program, subject) != expected:
         raise IonianError(f"{subject.package} or its proof has changed meanwhile; start again")
-    return lambda number: prove(program, subject, subject.obligations[number], settings)
+    return _prover(program, subject, settings, reached)
 
 
-def _lines_of(program: Program) -> dict[Block, Lines] | None:
+def _names_in(program: Program) -> Names | None:
     try:
-        return program.lines()
+        return Names(program.sources())
     except Undecided:
         return None  # each obligation meets the same obstacle, and reports it
 
 
-def _note_lines(proof: CodeProof, places: dict[Block, Lines]) -> None:
-    blocks = {block for outcome in proof.proved for block in outcome.reached}
-    reached: dict[str, set[int]] = {}
-    unreached: dict[str, set[int]] = {}
-    for block, found in places.items():
-        lines = reached if block in blocks else unreached
-        lines.setdefault(short_path(found.file), set()).update(found.numbers)
-    proof.reached = {file: sorted(lines) for file, lines in sorted(reached.items())}
-    proof.unreached = {file: sorted(lines) for file, lines in sorted(unreached.items())}
+def _note_lines(proof: CodeProof, names: Names) -> None:
+    coverage, blocks = proof.subject.coverage, _reached_by(proof)
+    if coverage and not coverage.obligations <= {each.name for each in proof.proved}:
+        coverage = None  # the missing obligations may reach the rest
+    # Of another package, only the functions count that the code calls.
+    counted = {each.name for each in names.functions if each.name.startswith(proof.subject.package)}
+    counted |= {block.function for block in blocks}
+    found = unreached_in(names, blocks, coverage.exclusions if coverage else {})
+    unreached = [each for each in found if each.function.name in counted]
+    proof.reached = _lines((f, f.pieces[b]) for f in names.functions for b in blocks & {*f.pieces})
+    proof.unreached = _lines((each.function, each.piece) for each in unreached)
+    if coverage is None:
+        return
+    proof.gaps = _gaps([each for each in unreached if not each.exclusion], coverage)
+    proof.excluded = {}
+    for words in coverage.exclusions:
+        if pieces := [(each.function, each.piece) for each in unreached if each.exclusion == words]:
+            proof.excluded[words] = _lines(pieces, kinds=list(Kind))
+
+
+def _lines(
+    pieces: Iterable[tuple[Marked, Piece]], kinds: Container[Kind] = (Kind.STATEMENTS,)
+) -> dict[str, list[int]]:
+    found: dict[str, set[int]] = {}
+    for function, piece in pieces:
+        if piece.kind in kinds:
+            found.setdefault(function.file, set()).update(piece.lines)
+    return {short_path(file): sorted(lines) for file, lines in sorted(found.items())}
+
+
+def _gaps(unreached: list[Unreached], coverage: Coverage) -> list[Doubt]:
+    """One for each line."""
+    advice = (
+        "delete it, make it only raise an error, extend an obligation so that it gets there, "
+        f"or exclude its feature in {short_path(coverage.file)}"
+    )
+    found: dict[str, Doubt] = {}
+    for each in sorted(unreached, key=lambda each: (each.function.file, each.piece.lines[0])):
+        place = f"{short_path(each.function.file)}:{each.piece.lines[0]}"
+        reason = f"no path reaches {each.piece.kind.value}"
+        found.setdefault(place, Doubt(reason, advice, place, is_open_claim=True))
+    return list(found.values())

@@ -18,9 +18,12 @@ from typing import Any, TypeVar, cast, get_origin
 
 from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.live import EVERYTHING
+from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
+    SIZES,
+    Coverage,
     Obligation,
     Refused,
     Subject,
@@ -58,6 +61,8 @@ class Limit:
     """For the manual."""
     parts: str = ""
     """The parts of the interface that it excludes, with spaces between. `*` stands for any text."""
+    code: Excluded | None = None
+    """The code that it allows to stay unreached."""
 
 
 OF_THE_ENGINE = (
@@ -69,6 +74,19 @@ OF_THE_ENGINE = (
         "no handler of a logger uses a node or raises an error",
         "A call of a logger counts as having no effect.",
     ),
+)
+
+
+DEFENSIVE_CHECKS = Limit(
+    "checks that never fail",
+    "Under the assumptions, no path reaches some code that only raises or describes an error, "
+    "or the omitted `else` after an `elif` chain over all cases of one value.",
+    code=Excluded(errors=True),
+)
+THE_IMPORT = Limit(
+    "the import",
+    "The proof reads the constants that the import has computed, not the functions that did so.",
+    code=Excluded(imports=True),
 )
 
 
@@ -92,6 +110,8 @@ class Scope:
             if not bodies_of(kind):
                 raise NameError(f"the scope names the obligation `{kind}`, but there is none")
             bodies |= bodies_of(kind)
+        excluded = {x.words: x.code for x in (*self.assumptions, *self.exclusions) if x.code}
+        is_large = nodes == ANY_SIZE or nodes >= WATCHED  # some code needs a third node
         return Subject(
             self.package.rpartition(".")[2],
             self.package,
@@ -100,6 +120,7 @@ class Scope:
             covers=self.covers,
             assumptions=tuple(limit.words for limit in self.assumptions),
             leaves_out=tuple(limit.words for limit in self.exclusions),
+            coverage=Coverage(frozenset(bodies), excluded, self.file) if is_large else None,
             joins=True,
         )
 
@@ -136,8 +157,8 @@ class Scope:
 
 
 def _obligation(name: str, body: Body, nodes: int) -> Obligation:
-    with_nodes = partial(_obligation, name, body) if nodes == ANY_SIZE else None
-    return Obligation(name, ANY_NODE, lambda: partial(body, nodes), with_nodes)
+    instances = [_obligation(name, body, size) for size in SIZES if nodes == ANY_SIZE]
+    return Obligation(name, ANY_NODE, lambda: partial(body, nodes), nodes, tuple(instances))
 
 
 def any_accepted(cls: type[T], refusal: type[Exception], nodes: int, kept: Collection[str]) -> T:
@@ -152,7 +173,8 @@ def any_accepted(cls: type[T], refusal: type[Exception], nodes: int, kept: Colle
     for field in dataclasses.fields(cast("Any", cls)):
         name = field.name
         if field.init and field.type == _IDS:
-            few = TupleOf(*[NUMBER] * (nodes or WATCHED))
+            is_empty = not is_large and flag(f"has no {name}")
+            few = TupleOf(*[NUMBER] * (0 if is_empty else nodes or WATCHED))
             clusters[name] = any_ids(name, ANY_SIZE, lowest=0) if is_large else few.any(name)
             given[name] = all_members(clusters[name])
         elif field.init:

@@ -15,7 +15,7 @@ WATCHED = 3
 _STRANGER = 99
 
 
-def any_ids(role: str, count: int, lowest: int, at_least: int = WATCHED) -> tuple[int, ...]:
+def any_ids(role: str, count: int, lowest: int | None, at_least: int = WATCHED) -> tuple[int, ...]:
     """With a count of 0, a cluster of any size from `at_least` on."""
     ids = _distinct_ids(role, count or WATCHED, lowest)
     if count or not now.is_symbolic:
@@ -29,10 +29,21 @@ def any_ids(role: str, count: int, lowest: int, at_least: int = WATCHED) -> tupl
     return found
 
 
-def _distinct_ids(role: str, count: int, lowest: int) -> tuple[int, ...]:
+def any_cluster(role: str, count: int, lowest: int | None) -> tuple[int, ...]:
+    """The same, but a path gets a Cluster for a given count too. It then has no unseen node."""
+    ids = any_ids(role, count, lowest)
+    if not count or not now.is_symbolic:
+        return ids
+    found = Cluster(ids)
+    found.role, found.lowest, found.unseen, found.present = role, lowest, 0, (True,) * count
+    return found
+
+
+def _distinct_ids(role: str, count: int, lowest: int | None) -> tuple[int, ...]:
     """Unless a counterexample needs others, they are 1 to `count`."""
     ids = tuple(now.run.new(f"id of {role} {place}", int, place) for place in range(1, count + 1))
-    now.run.define(all_of(*[all_of(lowest <= n, n < LIMIT) for n in ids]))
+    if lowest is not None:
+        now.run.define(all_of(*[all_of(lowest <= n, n < LIMIT) for n in ids]))
     _differ(ids)
     return ids
 

@@ -15,7 +15,13 @@ from typing import Any, TypeVar
 from ionian.model_check.shared.words.wording import listed
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Case, cases_of, one_of, same, type_of
-from ionian.model_check.symbolic.values.clusters import Cluster, any_member, is_member, is_unseen
+from ionian.model_check.symbolic.values.clusters import (
+    Cluster,
+    any_member,
+    at_most,
+    is_member,
+    is_unseen,
+)
 from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdSet
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.rows import Rows
@@ -253,9 +259,9 @@ class Outbox(Shape):
 
 def _rows(cluster: Cluster, cases: list[Case[Any]], name: str) -> Rows:
     """Any number of the unseen nodes have an item, too."""
-    unseen = number(f"unseen nodes in {name}")
+    unseen = at_most(f"unseen nodes in {name}", cluster.unseen)
     are_members = [implies(c, there) for (c, _), there in zip(cases, cluster.present, strict=True)]
-    now.run.define(all_of(unseen <= cluster.unseen, *are_members))
+    now.run.define(all_of(*are_members))
     return Rows(cluster, tuple(cases), unseen)
 
 

@@ -8,10 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ionian.model_check.symbolic.values.clusters import Cluster, Tally
-from ionian.model_check.symbolic.values.rows import Rows
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset, Tally, at_most
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, implies
+from ionian.model_check.symbolic.values.terms import all_of, implies, key_of
 
 
 class Support:
@@ -20,30 +19,40 @@ class Support:
     The obligation's choice of the tally must not depend on which nodes are watched.
     """
 
-    def __init__(self, cluster: Cluster, tallies: Sequence[Tally], when: bool) -> None:
+    def __init__(
+        self, cluster: Cluster, tallies: Sequence[Tally], when: bool, shows: bool = True
+    ) -> None:
+        """Each counted node implies `shows`, which speaks of no peer. So an unseen one does."""
         self._cluster = cluster
+        self._tallies = [tally for tally in tallies if tally.role == cluster.role]
         self._when = when
-        self._tally = Tally(cluster.role, False, 0, 0)
-        for tally in tallies:  # the last majority counts
-            if tally.role == cluster.role:
-                self._tally = self._tally.unless(2 * tally.size > cluster.size(), tally)
-        self._first: bool | None = None
-        self._unseen = Rows.of_members(cluster).some_unseen()
+        self._shows = shows
+        self._supporters: dict[tuple[object, ...], Subset] = {}
 
-    def shows(self, fact: bool) -> None:
-        """Each counted node implies a fact that speaks of no peer. So an unseen one does, too."""
+    def is_quorum(self, watched: Sequence[bool], among: Subset | None = None) -> bool:
+        """Whether a set with these watched nodes has a majority of a group, or of the cluster."""
+        group = among or Subset(self._cluster.present, self._cluster.unseen)
+        flags = tuple(all_of(*pair) for pair in zip(watched, group.flags, strict=True))
+        key = tuple(map(key_of, (*group.flags, group.unseen, group.which)))
+        if key not in self._supporters:
+            found = Subset(flags, at_most("unseen nodes that pass", group.unseen))
+            self._rest_on(self._last_majority(group, among is None), found)
+            self._supporters[key] = found
+        first = self._supporters[key]
+        now.run.claim("The quorums of one step agree.", flags[-1] == first.flags[-1])
+        return 2 * (sum(flags) + first.unseen) > group.size()
+
+    def _last_majority(self, group: Subset, is_the_cluster: bool) -> Tally:
+        found = Tally(self._cluster.role, False, 0, 0)
+        for tally in self._tallies:
+            is_for_it = is_the_cluster or (tally.among is not None and tally.among.equals(group))
+            found = found.unless(all_of(is_for_it, 2 * tally.size > group.size()), tally)
+        return found
+
+    def _rest_on(self, tally: Tally, supporters: Subset) -> None:
+        counts = implies(all_of(self._when, tally.has_the_last), supporters.flags[-1])
+        now.run.claim("Each node that the code counts for a quorum counts in the spec.", counts)
         claim = "Each node that the code counts for a quorum shows what the step needs."
-        now.run.claim(claim, implies(self._tally.has_the_last, fact))
-        now.run.assume(implies(self._tally.unseen > 0, fact))
-
-    def is_quorum(self, watched: Sequence[bool]) -> bool:
-        """For a set that has these of the watched nodes."""
-        cluster = self._cluster
-        members = [all_of(*pair) for pair in zip(watched, cluster.present, strict=True)]
-        if self._first is None:
-            self._first = members[-1]
-            counts = implies(all_of(self._when, self._tally.has_the_last), members[-1])
-            now.run.claim("Each node that the code counts for a quorum counts in the spec.", counts)
-            now.run.assume(implies(self._when, self._tally.unseen <= self._unseen))
-        now.run.claim("The quorums of one step agree.", members[-1] == self._first)
-        return 2 * (sum(members) + self._unseen) > cluster.size()
+        now.run.claim(claim, implies(tally.has_the_last, self._shows))
+        now.run.assume(implies(self._when, tally.unseen <= supporters.unseen))
+        now.run.assume(implies(tally.unseen > 0, self._shows))

@@ -6,7 +6,7 @@
   `containers.py` has what they share. `counts.py`: dicts for monitoring.
 - `iterables.py`: arguments that may be any kind of collection.
 - `clusters.py`: any number of nodes. `rows.py`, `crowds.py`: containers with an item for each.
-- `groups.py`: tuples with some of a few ids. `summaries.py`: formulas in the place of code.
+- `summaries.py`: formulas in the place of code.
 - `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.
 
 All helpers also take plain values. So one text states a claim for the proof and for its replay.

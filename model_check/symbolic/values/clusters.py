@@ -12,18 +12,23 @@ choose its result by that. It may only refuse, because one refusal leaves the wh
 
 from __future__ import annotations
 
+import operator
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from ionian.model_check.symbolic.values.choices import Case
 from ionian.model_check.symbolic.values.lists import as_items, holds_item
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import (
+    Bool,
     Int,
     all_of,
     any_of,
     declared,
+    flag,
     implies,
+    is_formula,
     ite,
     make,
     not_,
@@ -38,14 +43,19 @@ class Cluster(tuple[int, ...]):
     """The ids of the watched nodes. A plain tuple in its place is a whole cluster."""
 
     role: str
-    lowest: int
-    """No id is below it."""
+    lowest: int | None
+    """No id is below it. With None, an id is any integer."""
     present: tuple[bool, ...]
     """For each watched node: whether it is a member. So the cluster may be smaller."""
     unseen: int
     """The number of all other members."""
     has_a_spare = False
     """Whether the call names only the first node. The second may then be that with a maximum."""
+
+    @property
+    def is_bounded(self) -> bool:
+        """Whether all nodes are watched, because the proof is for this number of nodes only."""
+        return is_zero(self.unseen)
 
     def size(self) -> int:
         """The number of all members."""
@@ -57,14 +67,84 @@ class Cluster(tuple[int, ...]):
         if is_watched is True:
             return False
         is_member = make(Int, declared(f"is a {self.role}"), node) != 0
-        is_an_id = all_of(self.lowest <= node, node < LIMIT)
+        is_an_id = self.lowest is None or all_of(self.lowest <= node, node < LIMIT)
         return all_of(is_member, not_(is_watched), is_an_id, self.unseen > 0)
+
+
+def is_zero(count: int) -> bool:
+    """Whether a count is the constant 0, whatever the inputs are."""
+    return type(count) is int and count == 0
+
+
+def at_most(name: str, count: int) -> int:
+    """Any number from 0 to a count."""
+    if is_zero(count):
+        return 0
+    found = number(name)
+    now.run.define(found <= count)
+    return found
+
+
+@dataclass(frozen=True, eq=False)
+class Subset:
+    """Some nodes of a cluster, such as the voters of a configuration."""
+
+    flags: tuple[bool, ...]
+    """For each watched node: whether it is among them."""
+    unseen: int = 0
+    which: int = 0
+    """Think of all sets of unseen nodes as numbered. This is the number of its own."""
+
+    @classmethod
+    def any(cls, ids: Sequence[int], name: str) -> Subset:
+        """Any of the members."""
+        members = enumerate(watched_members(ids), 1)
+        flags = tuple(all_of(present, flag(f"{i} in {name}")) for i, (present, _) in members)
+        unseen = at_most(f"unseen nodes in {name}", unseen_in(ids))
+        return cls(flags, unseen, 0 if is_zero(unseen) else now.run.new(f"unseen {name}", int))
+
+    def size(self) -> int:
+        """The number of its nodes."""
+        return sum(self.flags) + self.unseen
+
+    def is_filled(self) -> bool:
+        """Whether it has a node."""
+        return any_of(*self.flags, self.unseen > 0)
+
+    def has_the_unseen_of(self, other: Subset) -> bool:
+        """Whether both have the same unseen nodes."""
+        are_the_same = any_of(self.unseen == 0, other.unseen == 0, self.which == other.which)
+        return all_of(self.unseen == other.unseen, are_the_same)
+
+    def equals(self, other: Subset) -> bool:
+        """Whether both have the same nodes."""
+        return all_of(same_flags(self.flags, other.flags), self.has_the_unseen_of(other))
+
+    def unless(self, condition: bool, other: Subset) -> Subset:
+        """The other one if a condition holds, else this one."""
+        pick = partial(ite, condition)
+        flags = tuple(map(pick, other.flags, self.flags))
+        return Subset(flags, pick(other.unseen, self.unseen), pick(other.which, self.which))
+
+
+def same_flags(a: Sequence[bool], b: Sequence[bool]) -> bool:
+    """Whether two sets have the same watched nodes. As a claim, this is enough for equality."""
+    return all_of(*[x is y or _iff(x, y) for x, y in zip(a, b, strict=True)])
+
+
+def _iff(a: bool, b: bool) -> bool:
+    return make(Bool, operator.eq, a, b) if is_formula(a) or is_formula(b) else a == b
 
 
 def watched_members(ids: Sequence[int]) -> list[Case[int]]:
     """Each id, after the condition under which it is that of a member."""
     present = ids.present if isinstance(ids, Cluster) else [True] * len(ids)
     return list(zip(present, ids, strict=True))
+
+
+def unseen_in(ids: Sequence[int]) -> int:
+    """The number of the members that are not among the ids."""
+    return ids.unseen if isinstance(ids, Cluster) else 0
 
 
 def is_unseen(ids: Sequence[int], node: int) -> bool:
@@ -97,6 +177,8 @@ class Tally:
     unseen: int
     size: int
     """The code's result. It does not depend on which nodes are watched."""
+    among: Subset | None = None
+    """The group within which the code has counted; None for the whole cluster."""
 
     def unless(self, condition: bool, other: Tally) -> Tally:
         """The other one if a condition holds, else this one."""
@@ -105,4 +187,5 @@ class Tally:
             ite(condition, other.has_the_last, self.has_the_last),
             ite(condition, other.unseen, self.unseen),
             ite(condition, other.size, self.size),
+            self.among and other.among and self.among.unless(condition, other.among),
         )

@@ -6,35 +6,40 @@ node up, but it may not ask for a position.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import replace
-from itertools import chain
+from itertools import chain, compress
 from typing import ClassVar, NoReturn, Self, TypeVar, cast
 
 from ionian.model_check.symbolic.values.choices import (
     Case,
     as_int,
     is_int,
+    one_of,
     resolve,
     type_of,
 )
-from ionian.model_check.symbolic.values.clusters import Cluster
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero
 from ionian.model_check.symbolic.values.containers import (
     OfAllNodes,
     iterated,
+    of_another_class,
+    taken_for,
 )
 from ionian.model_check.symbolic.values.lists import List, length
 from ionian.model_check.symbolic.values.rows import (
     Rows,
     as_set,
+    combined,
+    concatenated,
     demand,
     go_through_all_nodes,
     refuse,
-    unseen_of,
 )
 from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
-from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, not_
 
 T = TypeVar("T")
 _MISSING = object()
@@ -64,7 +69,7 @@ class Crowd(OfAllNodes):
 
     def unseen_items(self) -> int:
         """The number of all other items."""
-        return self.rows.unseen
+        return self.rows.unseen + self.rows.repeats
 
     def size(self) -> int:
         """The number of all items."""
@@ -81,6 +86,17 @@ class Crowd(OfAllNodes):
     def __bool__(self) -> bool:
         return bool(self.is_filled())
 
+    def __iter__(self) -> Iterator[object]:
+        """Only a bounded cluster can list its items. They then come in every order."""
+        if not self.rows.cluster.is_bounded:
+            refuse(f"this use of a {self.stands_for.__name__} of nodes")
+        version = self.version()
+        waiting = [item for present, item in self.watched_items() if present]
+        while waiting:
+            yield waiting.pop(resolve(one_of("next item", *range(len(waiting)))))
+            if self.version() is not version:
+                raise Undecided("a container changes while an iterator reads it")
+
     def __eq__(self, other: object) -> bool:
         other = resolve(other)
         if other is not self:
@@ -89,9 +105,18 @@ class Crowd(OfAllNodes):
         return other is self
 
     def __ne__(self, other: object) -> bool:
-        return not self == other
+        return not_(self == other)
 
     __hash__ = OfAllNodes.__hash__
+
+    def _rows_of(self, given: object) -> Rows:
+        other, cluster = resolve(given), self.rows.cluster
+        if not isinstance(other, Crowd):
+            items = elements_of(cast("Iterable[object]", other))
+            return Rows(cluster, ((False, None),) * len(cluster), 0, tuple(items))
+        if other.rows.cluster.role != cluster.role:
+            refuse("this operation on the nodes of two roles")
+        return other.yielded()
 
     def _become(self, rows: Rows) -> None:
         self.changes()
@@ -111,10 +136,30 @@ class CrowdTuple(Crowd):
     def __add__(self, other: object) -> Self:
         if type_of(other) is not self.stands_for:
             refuse("this `+`")
-        extra = (*self.rows.extra, *[(True, item) for item in iterated(resolve(other))])
+        other = resolve(other)
+        if isinstance(other, Crowd):
+            return type(self)(concatenated(self.rows, self._rows_of(other)))
+        extra = (*self.rows.extra, *[(True, item) for item in iterated(other)])
         return type(self)(replace(self.rows, extra=extra))
 
     __radd__ = __add__
+
+    def __eq__(self, given: object) -> bool:
+        other = resolve(given)
+        if type_of(other) is not self.stands_for:
+            return of_another_class(other)
+        if other is self:
+            return True
+        size = size_of(cast("Collection[object]", other))
+        are_as_long = self.rows.size() == size
+        if is_zero(size):
+            return are_as_long
+        nodes, others = as_set(self.rows).subset(), as_set(self._rows_of(other)).subset()
+        have_one_order = (size == 1) is True or any_of(size <= 1, not_(flag("orders differ")))
+        now.run.wish(lambda _: [have_one_order])
+        return all_of(are_as_long, nodes.equals(others), have_one_order)
+
+    __hash__ = Crowd.__hash__
 
 
 class CrowdList(CrowdTuple):
@@ -133,6 +178,9 @@ class CrowdList(CrowdTuple):
         self._become((self + other).rows)
         self.falls = None
         return self
+
+    def extend(self, items: object) -> None:
+        self.__iadd__(CrowdList(items.yielded()) if isinstance(items, Crowd) else items)
 
     def append(self, item: object) -> None:
         self.__iadd__([item])
@@ -168,24 +216,17 @@ class CrowdFrozenSet(Crowd):
     stands_for: ClassVar[type] = frozenset
 
     def _other(self, given: object) -> Rows:
-        other, cluster = resolve(given), self.rows.cluster
-        if not isinstance(other, CrowdFrozenSet):
-            if not isinstance(other, SetLike):
-                refuse("this operation on sets")
-            return as_set(
-                Rows(cluster, ((False, None),) * len(cluster), 0, tuple(elements_of(other)))
-            )
-        if other.rows.cluster.role != cluster.role:
-            refuse("this operation on the nodes of two roles")
-        return other.yielded()
+        if not isinstance(resolve(given), CrowdFrozenSet | SetLike):
+            refuse("this operation on sets")
+        return as_set(self._rows_of(given))
+
+    def _set_of(self, items: object) -> CrowdSet:
+        return CrowdSet(as_set(self._rows_of(items)))
 
     def _made(self, left: object, right: object, connect: Callable[[bool, bool], bool]) -> Crowd:
-        a, b = self._other(left), self._other(right)
-        pairs = zip(a.cluster, a.watched, b.watched, strict=True)
-        watched = tuple((connect(x, y), node) for node, (x, _), (y, _) in pairs)
         is_frozen = type_of(left) is frozenset and type_of(right) in (set, frozenset)
         kind = CrowdFrozenSet if is_frozen else CrowdSet
-        return kind(Rows(a.cluster, watched, unseen_of(connect, a, b)))
+        return kind(combined(connect, self._other(left), self._other(right)))
 
     def __and__(self, other: object) -> Crowd:
         return self._made(self, other, all_of)
@@ -195,6 +236,41 @@ class CrowdFrozenSet(Crowd):
 
     def __sub__(self, other: object) -> Crowd:
         return self._made(self, other, lambda a, b: all_of(a, not_(b)))
+
+    def __rsub__(self, other: object) -> Crowd:
+        return self._made(other, self, lambda a, b: all_of(a, not_(b)))
+
+    def __le__(self, other: object) -> bool:
+        return not_((self - other).is_filled())
+
+    def __ge__(self, other: object) -> bool:
+        return not_(self.__rsub__(other).is_filled())
+
+    def __eq__(self, other: object) -> bool:
+        return self.yielded().subset().equals(self._other(other).subset())
+
+    __hash__ = Crowd.__hash__
+
+    def __lt__(self, other: object) -> bool:
+        return all_of(self <= other, self != other)
+
+    def __gt__(self, other: object) -> bool:
+        return all_of(self >= other, self != other)
+
+    def union(self, *others: object) -> Crowd:
+        found = self._made(self, Set({}), any_of)
+        for other in others:
+            found = self._made(found, self._set_of(other), any_of)
+        return found
+
+    def intersection(self, other: object) -> Crowd:
+        return self & self._set_of(other)
+
+    def difference(self, other: object) -> Crowd:
+        return self - self._set_of(other)
+
+    def issubset(self, other: object) -> bool:
+        return self <= self._set_of(other)
 
     def __or__(self, other: object) -> OfAllNodes:
         if isinstance(other, CrowdSet) and other.rows.cluster.role != self.rows.cluster.role:
@@ -211,10 +287,24 @@ class CrowdSet(CrowdFrozenSet):
     __slots__ = ()
     stands_for = set
 
-    def _in_place(self, _: object) -> NoReturn:
-        refuse("this change of a set")
+    def _in_place(self, result: object, operand: object) -> Self:
+        # With the keys of a dict, Python would make a new set.
+        if type(result) is not CrowdSet or type_of(operand) not in (set, frozenset):
+            refuse("this change of a set")
+        self._become(result.rows)
+        return self
 
-    __ior__ = __iand__ = __isub__ = _in_place
+    def __ior__(self, other: object) -> Self:
+        return self._in_place(self | other, other)
+
+    def __iand__(self, other: object) -> Self:
+        return self._in_place(self & other, other)
+
+    def __isub__(self, other: object) -> Self:
+        return self._in_place(self - other, other)
+
+    def update(self, items: object) -> None:
+        self.__ior__(taken_for(self, lambda: self._set_of(items), items))
 
     def add(self, node: object) -> None:
         self._become(as_set(replace(self.rows, extra=((True, node),))))
@@ -357,3 +447,10 @@ def all_members(ids: tuple[int, ...]) -> tuple[int, ...]:
     if not isinstance(ids, Cluster):
         return ids
     return cast("tuple[int, ...]", CrowdTuple(Rows.of_members(ids)))
+
+
+def ids_in(ids: tuple[int, ...], nodes: Subset) -> tuple[int, ...]:
+    """The ids of some nodes, as the code gets them."""
+    if not isinstance(ids, Cluster):
+        return tuple(compress(ids, nodes.flags))
+    return cast("tuple[int, ...]", CrowdTuple(Rows.of_subset(ids, nodes)))

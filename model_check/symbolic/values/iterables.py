@@ -8,32 +8,68 @@ fork, because it yields the same items for each kind.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from itertools import combinations
+from dataclasses import dataclass, replace
+from itertools import compress
 from typing import cast
 
 from ionian.model_check.symbolic.values.choices import cases_of, one_of
-from ionian.model_check.symbolic.values.lists import List
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset
+from ionian.model_check.symbolic.values.crowds import (
+    CrowdFrozenSet,
+    CrowdList,
+    CrowdSet,
+    CrowdTuple,
+)
+from ionian.model_check.symbolic.values.rows import Rows, as_set
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import Stream
-from ionian.model_check.symbolic.values.tables import FrozenSet, Set, members_of
-from ionian.model_check.symbolic.values.terms import all_of, implies
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 
 
-def any_iterable(name: str, items: tuple[int, ...]) -> Iterable[int]:
-    """An iterator, a tuple, a list or a set with these items. The code must not change it."""
-    label = f"class of {name}"
-    if not now.is_symbolic:
-        return one_of(label, iter(items), items, list(items), set(items), frozenset(items))
-    iterator = Stream(items)
-    collections = List([*items]), Set(members_of(items)), FrozenSet(members_of(items))
-    for each in collections:
-        each.is_constant = True
-    found: object = one_of(label, iterator, items, *collections)
-    are_distinct = all_of(*[a != b for a, b in combinations(items, 2)])
-    for is_a_set, _ in cases_of(found)[-2:]:
-        now.run.define(implies(is_a_set, are_distinct))
-    now.path.iterables.append(found)
-    return cast("Iterable[int]", found)
+@dataclass(frozen=True)
+class Listed:
+    """Any sequence of the ids of a cluster. It may be empty, and may name a node many times."""
+
+    ids: tuple[int, ...]
+    name: str
+    nodes: Subset
+    twice: tuple[bool, ...]
+    """For each watched node: whether it is named more than once."""
+
+    @classmethod
+    def any(cls, ids: tuple[int, ...], name: str) -> Listed:
+        """The name is that of its inputs."""
+        nodes = Subset.any(ids, name)
+        twice = [all_of(c, flag(f"{i} twice in {name}")) for i, c in enumerate(nodes.flags, 1)]
+        return cls(ids, name, nodes, tuple(twice))
+
+    def as_list(self) -> list[int]:
+        """A new list, with its items in any order."""
+        if not isinstance(self.ids, Cluster):
+            return [*compress(self.ids, self.nodes.flags), *compress(self.ids, self.twice)]
+        seconds = tuple(zip(self.twice, self.ids, strict=True))
+        repeats = number(f"copies in {self.name}")
+        now.run.define(any_of(repeats == 0, self.nodes.unseen > 0, *self.twice))
+        rows = Rows.of_subset(self.ids, self.nodes)
+        return cast(
+            "list[int]", CrowdList(replace(rows, extra=seconds, repeats=repeats, among=None))
+        )
+
+    def as_any_iterable(self) -> Iterable[int]:
+        """An iterator, a tuple, a list or a set. The code must not change it."""
+        label, items = f"class of {self.name}", self.as_list()
+        if not now.is_symbolic:
+            return one_of(label, iter(items), tuple(items), items, set(items), frozenset(items))
+        rows = cast("CrowdList", items).rows
+        sets = CrowdSet(as_set(rows)), CrowdFrozenSet(as_set(rows))
+        collections = CrowdTuple(rows), CrowdList(rows), *sets
+        for each in collections:
+            each.is_constant = True
+        found: object = one_of(label, Stream(items), *collections)
+        for is_a_set, _ in cases_of(found)[-len(sets) :]:
+            now.run.define(implies(is_a_set, rows.repeats == 0, not_(any_of(*self.twice))))
+        now.path.iterables.append(found)
+        return cast("Iterable[int]", found)
 
 
 def for_one_reading(values: object) -> object:

@@ -7,6 +7,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import NoReturn
 
+import z3
+
 from ionian.model_check.symbolic.values.choices import (
     Case,
     cases_of,
@@ -17,10 +19,26 @@ from ionian.model_check.symbolic.values.choices import (
     same,
     type_of,
 )
-from ionian.model_check.symbolic.values.clusters import Cluster, Tally, watched_members
+from ionian.model_check.symbolic.values.clusters import (
+    Cluster,
+    Subset,
+    Tally,
+    at_most,
+    is_zero,
+    watched_members,
+)
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
-from ionian.model_check.symbolic.values.terms import Opaque, all_of, any_of, implies, not_, number
+from ionian.model_check.symbolic.values.terms import (
+    Bool,
+    Opaque,
+    all_of,
+    any_of,
+    implies,
+    least,
+    make,
+    not_,
+)
 
 
 def refuse(what: str) -> NoReturn:
@@ -52,7 +70,26 @@ class Rows:
     unseen: int
     """How many of the other nodes have an item."""
     extra: tuple[Case[object], ...] = ()
-    """Items that belong to no node."""
+    """Items that belong to no node, and the second copy of a watched node's item."""
+    repeats: int = 0
+    """The number of all further copies of items. Rows that may have some also have `extra`."""
+    which: int | None = None
+    """The number of the set of the unseen nodes with an item (`Subset`), if it is known."""
+    among: Subset | None = None
+    """The group that these rows were selected from. It says which quorum a count is for."""
+
+    @classmethod
+    def of_subset(cls, cluster: Cluster, nodes: Subset) -> Rows:
+        """The id of each of some nodes."""
+        watched = tuple(zip(nodes.flags, cluster, strict=True))
+        return cls(cluster, watched, nodes.unseen, which=nodes.which, among=nodes)
+
+    def subset(self) -> Subset:
+        """The nodes that have an item."""
+        flags, which = tuple(present for present, _ in self.watched), self.which
+        if which is None:
+            which = 0 if is_zero(self.unseen) else now.run.new("unseen set", int)
+        return Subset(flags, self.unseen, which)
 
     @classmethod
     def of_members(cls, cluster: Cluster) -> Rows:
@@ -70,23 +107,21 @@ class Rows:
 
     def size(self) -> int:
         """The number of all items."""
-        return sum(present for present, _ in self.cases()) + self.unseen
+        return sum(present for present, _ in self.cases()) + self.unseen + self.repeats
 
     def count(self) -> int:
         """The same, for code that may take these nodes as a quorum."""
-        if not self.is_whole:
+        if not self.is_whole and self.which is None:
             go_through_all_nodes()
             has_the_last, _ = self.watched[-1]
             now.path.tallies.append(
-                Tally(self.cluster.role, has_the_last, self.unseen, self.size())
+                Tally(self.cluster.role, has_the_last, self.unseen, self.size(), self.among)
             )
         return self.size()
 
     def some_unseen(self) -> int:
         """The number of those unseen nodes with an item that pass some test."""
-        found = number("unseen nodes that pass")
-        now.run.define(found <= self.unseen)
-        return found
+        return at_most("unseen nodes that pass", self.unseen)
 
     def each(
         self,
@@ -103,7 +138,11 @@ class Rows:
 
         watched = tuple(_through(made, *case) for case in self.watched)
         extra = tuple(_through(made, *case) for case in self.extra)
-        return Rows(self.cluster, watched, self.some_unseen() if keep else self.unseen, extra)
+        found = replace(self, watched=watched, extra=extra)
+        if keep is None:
+            return found
+        repeats = at_most("copies that pass", self.repeats)
+        return replace(found, unseen=self.some_unseen(), repeats=repeats, which=None)
 
     def by_node(self, make: Callable[[int, object], object]) -> Rows:
         """Other items for the same nodes, by a function of the proof."""
@@ -125,10 +164,19 @@ class Rows:
             return any_of(*[all_of(present, same(item, None)) for present, item in self.extra])
         if not is_int(node):
             refuse(f"to look for a {type_of(node).__name__} among ids")
+        for own, (present, _) in zip(self.cluster, self.watched, strict=True):
+            if own is node:
+                return any_of(present, *[all_of(c, _equal(node, n)) for c, n in self.extra])
         hidden = self.cluster.hides(node)
-        if not self.is_whole:
+        if self.which is not None:
+            hidden = all_of(hidden, self.unseen > 0, make(Bool, _is_in, node, self.which))
+        elif not self.is_whole:
             demand(not_(hidden), "to look for a node that the call does not name")
         return any_of(hidden, *[all_of(c, _equal(node, n)) for c, n in self.cases()])
+
+
+def _is_in(node: z3.ExprRef, which: z3.ExprRef) -> z3.ExprRef:
+    return z3.Function("is in", z3.IntSort(), z3.IntSort(), z3.BoolSort())(node, which)
 
 
 def _equal(a: object, b: object) -> bool:
@@ -151,7 +199,7 @@ def _through(made: Callable[[object], list[object]], present: bool, item: object
     if type(value) is Opaque:
         value = choice(cases)
         if not all(x is None or isinstance(x, tuple) for _, x in cases_of(value)):
-            refuse("a comprehension that chooses between objects")
+            return next(((True, made) for when, made in cases if when), (False, None))  # it forks
     return any_of(*[when for when, _ in cases]), value
 
 
@@ -163,14 +211,43 @@ def as_set(rows: Rows) -> Rows:
             *[all_of(c, n == item) for c, n in watched_members(cluster)]
         )
         demand(implies(present, is_member), "a set with a node that the call does not name")
-    return Rows(cluster, tuple((rows.has_id(node), node) for node in cluster), rows.unseen)
+    watched = tuple((rows.has_id(node), node) for node in cluster)
+    return replace(rows, watched=watched, extra=(), repeats=0)
 
 
-def unseen_of(connect: Callable[[bool, bool], bool], a: Rows, b: Rows) -> int:
-    """It is exact if one set has all of the unseen nodes or none, and the result is the other."""
+def combined(connect: Callable[[bool, bool], bool], a: Rows, b: Rows) -> Rows:
+    """An operation on two sets of ids. `connect` says whether the result has a node."""
+    pairs = zip(a.cluster, a.watched, b.watched, strict=True)
+    watched = tuple((connect(x, y), node) for node, (x, _), (y, _) in pairs)
     for rows, other, order in ((a, b, 1), (b, a, -1)):
-        if rows.is_whole or type(rows.unseen) is int:
+        if rows.is_whole or is_zero(rows.unseen):  # it has all of the unseen nodes, or none
             results = [connect(*(rows.is_whole, has)[::order]) for has in (False, True)]
-            if results in ([False, True], [False, False]):
-                return other.unseen if results[1] else 0
-    return Rows.of_members(a.cluster).some_unseen()
+            if results == [False, True]:
+                return Rows(a.cluster, watched, other.unseen, which=other.which, among=other.among)
+            if results == [False, False]:
+                return Rows(a.cluster, watched, 0)
+    shared = _shared_unseen(a, b)
+    parts = {
+        (True, True): shared,
+        (True, False): a.unseen - shared,
+        (False, True): b.unseen - shared,
+    }
+    unseen = sum(count for sides, count in parts.items() if connect(*sides))
+    return Rows(a.cluster, watched, unseen, among=a.among or b.among)
+
+
+def _shared_unseen(a: Rows, b: Rows) -> int:
+    shared = at_most("unseen nodes in both", least(a.unseen, b.unseen))
+    if a.which is not None and b.which is not None:
+        share_all = all_of(shared == a.unseen, shared == b.unseen)
+        now.run.define(share_all == a.subset().has_the_unseen_of(b.subset()))
+    return shared
+
+
+def concatenated(a: Rows, b: Rows) -> Rows:
+    """The ids of two sequences. A node that is in both has a second copy."""
+    union = combined(any_of, a.of_ids(), b.of_ids())
+    pairs = zip(a.cluster, a.watched, b.watched, strict=True)
+    seconds = [(all_of(x, y), node) for node, (x, _), (y, _) in pairs]
+    repeats = a.repeats + b.repeats + a.unseen + b.unseen - union.unseen
+    return replace(union, extra=(*a.extra, *b.extra, *seconds), repeats=repeats)

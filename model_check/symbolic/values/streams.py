@@ -177,14 +177,17 @@ class Stream(Lazy):
         self._iterator = iter(())
         return found
 
-    def of_all_nodes(self) -> Rows:
-        """All items, if the source is a crowd."""
+    def of_all_nodes(self, reads_all: bool = False) -> Rows:
+        """All items, if the source is a crowd. Unless Python reads all, the rest has no model."""
         self._begin()
         self.changes()
         crowd = self.source
         assert isinstance(crowd, Crowd), "the caller has asked for that"
-        self.source = Opaque()
-        return crowd.yielded().each(self.make, self.keep)
+        self.source = Opaque()  # its functions must not read it
+        found = crowd.yielded().each(self.make, self.keep)
+        if reads_all:
+            self.source, self._iterator = (), iter(())
+        return found
 
     def numbers(self) -> list[int] | None:
         """The items in some order, if they are integers that come from a set or a dict."""

@@ -6,7 +6,14 @@ here, run `python -m ionian.generate`.
 
 from __future__ import annotations
 
-from ionian.model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from ionian.model_check.symbolic.coverage.exclusions import Excluded
+from ionian.model_check.symbolic.proving.scope import (
+    DEFENSIVE_CHECKS,
+    OF_THE_ENGINE,
+    THE_IMPORT,
+    Limit,
+    Scope,
+)
 from ionian.model_check.symbolic.shapes import AtLeast, Table
 
 OPTIONS: Table = {"retry_ticks": AtLeast(1), "backoff_ticks": AtLeast(1)}
@@ -51,7 +58,10 @@ SCOPE = Scope(
             "quorums other than majorities",
             "The random runs test them.",
             "Config.quorums explicit explicit(* weighted weighted(*",
+            Excluded(off={"quorums": None}, functions="*:explicit *:weighted"),
         ),
         Limit("progress and timers", "A machine that never answers is safe."),
+        DEFENSIVE_CHECKS,
+        THE_IMPORT,
     ),
 )

@@ -9,6 +9,7 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 - `obligations.py`: the calls. `arrivals.py`: their messages. `writes.py`: Readys and crashes.
 - `judge.py` finds the spec's steps for a call; `reads.py` those for reads. `rounds.py`: loops.
 - `ownership.py`: who may change a list. `data.py`: the obligations for Config and Entries.
-- `members/`: the same proof with changes of members.
+- `members/`: configurations, for any number of ids. It extends the modules above to the default
+  proof. Alone, they take a given number of fixed members, for `--nodes` and for counterexamples.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

@@ -17,10 +17,7 @@ from ionian.model_check.symbolic.shapes.constants import constant
 from ionian.model_check.symbolic.shapes.ids import any_ids, one_and_the_others
 from ionian.model_check.symbolic.spec import values
 from ionian.model_check.symbolic.values.choices import is_none, mapped, one_of
-from ionian.model_check.symbolic.values.clusters import Cluster
-from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdList, all_members
 from ionian.model_check.symbolic.values.lists import Items, List, list_of
-from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import dict_of
@@ -155,7 +152,7 @@ _READERS = ("hard_state", "snapshot", "first_index", "last_index", "term", "entr
 
 
 class Scene:
-    """An arbitrary world, and the shapes of its objects."""
+    """An arbitrary world with a given number of fixed members, and the shapes of its objects."""
 
     def __init__(self, nodes: int, leads: bool) -> None:
         config = self._any_cluster(nodes)
@@ -189,8 +186,7 @@ class Scene:
         self.me, *self.peers = ids = one_and_the_others(self.voters)
         self.fields = fields.Fields(self.voters, self.peers)
         self.spec = new_state(durable_raft(proof_of_the_spec), self.voters, ids)
-        voters = all_members(self.voters)
-        config: Config = Record(Config, **OPTIONS).any("config", id=self.me, voters=voters)
+        config: Config = Record(Config, **OPTIONS).any("config", id=self.me, voters=self.voters)
         return config
 
     def claim_invariant(self) -> None:
@@ -281,26 +277,10 @@ class Scene:
             **self._readers_in(made.node),
             log=log,
             role=one_of("role", *roles),
-            **self._holding(followers),
+            followers=List([*followers]) if now.is_symbolic else followers,
+            progress=dict_of([(p.id, (True, p)) for p in followers]),
             _writing=one_of("is writing", None, write),
         )
-
-    def _holding(self, followers: list[Progress]) -> dict[str, Any]:
-        """The two containers of the followers."""
-        if followers and isinstance(self.voters, Cluster):
-            watched = (False, None), *[(True, p) for p in followers]
-            rows = Rows(self.voters, watched, self.voters.unseen)
-            return {
-                "followers": CrowdList(rows),
-                "progress": CrowdDict(rows, self._unseen_follower),
-            }
-        return {
-            "followers": List([*followers]) if now.is_symbolic else followers,
-            "progress": dict_of([(p.id, (True, p)) for p in followers]),
-        }
-
-    def _unseen_follower(self, peer: int) -> Progress:
-        return self.objects.read_only(self.templates.followers[0], fields.PROGRESS, id=peer)
 
     def _readers_in(self, template: object) -> dict[str, Any]:
         """The fields that hold the storage get the reader."""

@@ -81,9 +81,10 @@ def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
     now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
     now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
-    # A node whose members may change answers all others. That is outside of this proof.
-    is_known = any_of(is_from_peer, m.sender == w.me)
-    now.run.assume(implies(w.node.config.dynamic_members, is_known))
+    # A node whose members may change answers each valid id. So each such sender is a peer.
+    may_change = any_of(w.node.config.dynamic_members, w.node.log.configurations.index > 0)
+    is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
+    now.run.assume(implies(may_change, is_known))
     if isinstance(m, messages.AppendEntries):  # to sort them has no model
         terms = items_of(m.entries.terms)
         rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))

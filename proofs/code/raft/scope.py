@@ -6,8 +6,17 @@ here, run `python -m ionian.generate`.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ionian.impl.raft import Config
-from ionian.model_check.symbolic.proving.scope import OF_THE_ENGINE, Limit, Scope
+from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
+from ionian.model_check.symbolic.proving.scope import (
+    DEFENSIVE_CHECKS,
+    OF_THE_ENGINE,
+    THE_IMPORT,
+    Limit,
+    Scope,
+)
 from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
 from ionian.model_check.symbolic.values.clusters import LIMIT
 from ionian.model_check.symbolic.values.lists import holds_item
@@ -32,13 +41,9 @@ RESERVED = b"\xff\xff"
 
 def is_covered(config: Config) -> bool:
     """Whether the obligations start from this Config, among all others."""
-    return all_of(holds_item(config.voters, config.id), _has_usual_values(config))
-
-
-def joins_later(config: Config) -> bool:
-    """Whether only the obligations with changes of members start from this Config."""
-    is_new = all_of(config.id > 0, not_(holds_item(config.voters, config.id)))
-    return all_of(config.dynamic_members, is_new, _has_usual_values(config))
+    joins_later = all_of(config.dynamic_members, config.id > 0, config.id < LIMIT)
+    has_a_place = any_of(holds_item(config.voters, config.id), joins_later)
+    return all_of(has_a_place, len(config.voters) > 0, _has_usual_values(config))
 
 
 def _has_usual_values(config: Config) -> bool:
@@ -51,23 +56,26 @@ def _has_usual_values(config: Config) -> bool:
 
 def is_excluded(config: Config) -> bool:
     """Whether a limit below names this Config. The obligation `config` shows that none is left."""
-    return any_of(config.lease_ticks > 0, joins_later(config), *[n >= LIMIT for n in config.voters])
+    return any_of(config.lease_ticks > 0, *[n >= LIMIT for n in (config.id, *config.voters)])
 
 
-ONLY_VOTERS_SEND = Limit(
-    "with dynamic_members, only the voters send",
-    "`Replica` and `serve` use this option.",
-)
-CHANGES = Limit(
-    "changes of members",
-    "This includes learners, and nodes that join later. `members/` proves them.",
-    "Raft.change_members* Members.* members_in Snapshot.members",
-)
+_OF_CHANGES = {
+    "encoding": "Members.encode members_in Snapshot.members",
+    "members": """Members.voters Members.old_voters Members.learners Members.next_voters
+        Members.nodes Members.is_settled""",
+    "batches": "",
+    "quorums": "",
+    "configurations": "",
+    "latest_members": "",
+    "change_members": """Raft.change_members Raft.change_members(learners)
+        Raft.change_members(voters:Iterable[int]) Raft.change_members(learners:Iterable[int])""",
+}
 SCOPE = Scope(
     "ionian.impl.raft",
     __file__,
     covers="safety for any id, option, log and snapshot; torn writes; ReadIndex",
     proved={
+        **_OF_CHANGES,
         "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS)),
         "new_storage": "MemoryStorage",
         "start": """Raft Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
@@ -95,7 +103,7 @@ SCOPE = Scope(
     },
     assumptions=(
         Limit(
-            "the caller keeps duties 1 to 7 and 10, on a storage like MemoryStorage",
+            "the caller keeps duties 1 to 7, 10 and 11, on a storage like MemoryStorage",
             "[The duties](../impl/raft/__init__.py) stand in the package. "
             "`StorageContract` tests a storage.",
         ),
@@ -105,12 +113,21 @@ SCOPE = Scope(
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
             Raft.become_follower(* Raft.take_role(* Raft.send(* Raft.send_after_write(*""",
+            Excluded(functions="*:*.quorum="),
         ),
         Limit(
-            "all nodes have the same voters, with distinct ids from 1 to 2^63 - 1",
+            "all nodes have the same first voters, and distinct ids from 1 to 2^63 - 1",
             "Each node may list them in another order.",
         ),
-        ONLY_VOTERS_SEND,
+        Limit(
+            "if the members may change, only this cluster's nodes send",
+            "With `dynamic_members`, or after a change, a node answers every valid id. "
+            "The sender need not be a member.",
+        ),
+        Limit(
+            "encoded members are read as they were written (tested)",
+            "Strings have no model. The test has each configuration of three ids, and larger ones.",
+        ),
         Limit(
             "the entries in a stranger's message are well-formed",
             "Both columns have the same length, follow `prev_log_index`, and have sorted terms.",
@@ -122,11 +139,15 @@ SCOPE = Scope(
         *OF_THE_ENGINE,
     ),
     exclusions=(
-        CHANGES,
         Limit(
             "leases",
             "`lease_ticks` is 0. Leases are proved for `durable-raft`, and tested in the code.",
             "Raft(clock)",
+            Excluded(
+                off={"lease_ticks": 0, "read_lease": None, "clock": None},
+                functions="lease*:* *:Lease.*",
+                guard=Guard("*:Raft._append_own_entries", "self.changing"),
+            ),
         ),
         Limit(
             "progress and timers",
@@ -134,11 +155,39 @@ SCOPE = Scope(
             "The random runs find these.",
         ),
         Limit("flow control", "A node that ignores `max_inflight` is safe."),
-        Limit("tracers", "The node has none.", "Raft(tracer) TraceLines TraceLines(* TraceLines.*"),
+        Limit(
+            "tracers",
+            "The node has none.",
+            "Raft(tracer) TraceLines TraceLines(* TraceLines.*",
+            Excluded(off={"tracer": None}, functions="trace_lines:* *:TraceLines.*"),
+        ),
         Limit(
             "the runtime",
             "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",
         ),
-        Limit("== and repr of Entries", "No node uses them.", "Entries.__eq__*"),
+        Limit(
+            "comparing Entries",
+            "No node uses their `==` or `repr`.",
+            "Entries.__eq__*",
+            Excluded(functions="*:Entries.__eq__ *:Entries.__repr__"),
+        ),
+        Limit(
+            "repeated checks",
+            "`Log.persisted` repeats a check of its caller. The slow check of a message runs only "
+            "if the fast one has failed. So some of their branches, which do nothing, never run.",
+            code=Excluded(
+                checks="messages:* *check*:*",
+                guard=Guard("*:Log.persisted", "index < self.offset or self.term(index) != term"),
+            ),
+        ),
+        DEFENSIVE_CHECKS,
+        THE_IMPORT,
     ),
 )
+CHANGES = Limit("membership changes", "No other node joins.", " ".join(_OF_CHANGES.values()))
+FIXED_MEMBERS = replace(
+    SCOPE,
+    proved={kind: parts for kind, parts in SCOPE.proved.items() if kind not in _OF_CHANGES},
+    exclusions=(CHANGES, *SCOPE.exclusions),
+)
+"""The scope of `--nodes` without `--members`."""

@@ -17,15 +17,22 @@ from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.shapes.ids import any_ids
 from ionian.model_check.symbolic.spec.quorums import Support
 from ionian.model_check.symbolic.values.choices import same
-from ionian.model_check.symbolic.values.clusters import Cluster, Tally
-from ionian.model_check.symbolic.values.crowds import all_members
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset, Tally
+from ionian.model_check.symbolic.values.crowds import all_members, ids_in
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
 from ionian.model_check.symbolic.values.terms import all_of
 from tests.model_check.symbolic.programs import imported, in_cpython
 
 # In a form, I is a number, K a node that the call names, S a set of nodes and L a list of numbers.
-LEAVES = {"I": ["1", "2", "b"], "K": ["a", "b"], "S": ["s", "set(ids)"], "L": ["list(d.values())"]}
+# G is a tuple of some nodes, such as the voters.
+LEAVES = {
+    "G": ["g", "h"],
+    "I": ["1", "2", "b"],
+    "K": ["a", "b"],
+    "S": ["s", "set(ids)", "set(g)", "set(h)"],
+    "L": ["list(d.values())"],
+}
 FORMS = {
     "I": [
         "len(S)", "len(L)", "(K in S)", "(K in d)", "(not S)", "d.get(K, 9)", "d[K]",
@@ -33,10 +40,16 @@ FORMS = {
         "sorted(L)[1]", "sorted(L, reverse=True)[-2]", "max(L, default=9)", "min(L, default=9)",
         "any(x > 2 for x in L)", "all(L)", "sum(n in s for n in ids)", "counted(S)",
         "len(dict.fromkeys((*ids, K, None, 7, None)))", "len(with_entry(d, K))",
+        "(G == G)", "(G != ())", "(G == (K,))", "(sorted(G) == sorted(G))", "(6 in g)",
+        "(S == S)", "(S <= S)", "(S > S)", "S.issubset(G)", "len(G + G)", "len({*G, *G})",
+        "len([n for n in [*G, *G] if n > 2])", "has_above(G, 3)", "first_above([*g, *h], 3)",
+        "len(some_of(G, s))",
     ],
+    "G": ["g", "h", "tuple(S)", "(G + G)"],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "(S - {K})", "({K} & S)", "{K, *S}", "(d.keys() - S)",
         "frozenset(S)", "{n for n, v in d.items() if v}", "changed(S, K, K)", "emptied(S)",
+        "({K} - S)", "S.union(G, G)", "S.difference(G)", "S.intersection(G)", "updated(S, G, S)",
     ],
     "L": ["list(S)", "[x + 1 for x in L]", "[x for x in L if x != 2]", "[*L, 3]", "filled(S)"],
     "K": ["a", "b"],
@@ -69,13 +82,39 @@ def emptied(nodes):
     nodes.clear()
     return nodes
 
-def run(ids, a, b, s, d):
+def updated(nodes, more, fewer):
+    nodes = set(nodes)
+    nodes.update(more)
+    nodes -= fewer
+    return nodes
+
+def has_above(nodes, limit):
+    for n in nodes:
+        if n > limit: break
+    else:
+        return False
+    return True
+
+def first_above(nodes, limit):
+    for n in nodes:
+        if n > limit: return n
+    return 0
+
+def some_of(nodes, others):
+    found = set()
+    for n in nodes:
+        if n == 2: continue
+        is_new = n not in others
+        if is_new: found.add(n)
+    return found
+
+def run(ids, a, b, s, d, g, h):
     return {}
 """
 AS_NUMBERS = {"I": "{}", "S": "len(t := {}), a in t, b in t", "L": "len(t := {}), max([*t, 0])"}
 
 
-def _arguments(ids, watched, s, d):
+def _arguments(ids, watched, s, d, *groups):
     """Symbolic ones, and the fact that they are the real ones."""
     cluster, unseen = any_ids("node", 0, lowest=1), set(ids) - set(watched)
     nodes, table = shapes.SetOf(cluster).any("s"), shapes.DictOf(cluster, shapes.NUMBER).any("d")
@@ -84,7 +123,14 @@ def _arguments(ids, watched, s, d):
     for rows, real in ((nodes.rows, {n: n for n in s}), (table.rows, d)):
         facts.append(rows.unseen == len(unseen & real.keys()))
         facts.append(same(rows.watched, tuple((n in real, real.get(n, n)) for n in watched)))
-    return (all_members(cluster), *cluster[:2], nodes, table), all_of(*facts)
+    tuples = []
+    for real in groups:
+        group, hidden = Subset.any(cluster, "group"), unseen & set(real)
+        number = sum(2**n for n in hidden)
+        facts += [same(group.flags, tuple(n in real for n in watched))]
+        facts += [group.unseen == len(hidden), group.which == number]
+        tuples.append(ids_in(cluster, group))
+    return (all_members(cluster), *cluster[:2], nodes, table, *tuples), all_of(*facts)
 
 
 def _allows(function, wanted, *real):
@@ -105,18 +151,23 @@ def compare(expression, chance, folder):
     ids = tuple(chance.sample(range(1, 7), 5))
     s = {n for n in ids if chance.random() < 0.6}
     d = {n: chance.randrange(4) for n in ids if chance.random() < 0.7}
+    g = tuple(chance.sample(ids, chance.randrange(6)))
+    h = chance.choice([g, g[::-1], tuple(chance.sample(ids, 3)), ids[:1]])
     with imported(PROGRAM.format(expression), folder) as module:
-        wanted = in_cpython(module.run, (ids, *ids[:2], s, d)).value
+        wanted = in_cpython(module.run, (ids, *ids[:2], s, d, g, h)).value
         wanted = tuple(wanted) if type(wanted) is list else wanted
         with Program(module.__name__).rewritten():
             for last in ids[2:]:
-                assert _allows(module.run, wanted, ids, (*ids[:2], last), s, d), (expression, ids)
+                assert _allows(module.run, wanted, ids, (*ids[:2], last), s, d, g, h), (
+                    expression,
+                    ids,
+                )
 
 
 def _filled(form, chance, depth):
     options = FORMS if depth else LEAVES
     return re.sub(
-        r"\b[IKSL]\b",
+        r"\b[GIKSL]\b",
         lambda hole: _filled(chance.choice(options[hole[0]]), chance, depth - 1),
         form,
     )
@@ -156,3 +207,30 @@ def test_if_no_path_objects_then_all_are_right_about_a_quorum(size):
         found = {_is_quorum(size, last, counted, in_spec) for last in range(2, size)}
         if Violation not in found or counted <= in_spec:
             assert found == {2 * len(in_spec) > size}, (counted, in_spec)
+
+
+def _is_majority(last, counted, among, in_spec, of):
+    """The same for groups among five nodes. The code may have counted within another group."""
+    cluster, unseen = Cluster((0, last)), set(range(1, 5)) - {last}
+    cluster.role, cluster.present, cluster.unseen = "node", (True,) * 2, len(unseen)
+
+    def subset(nodes):
+        hidden = nodes & unseen
+        return Subset(tuple(n in nodes for n in cluster), len(hidden), sum(2**n for n in hidden))
+
+    tally = Tally("node", last in counted, len(counted & unseen), len(counted), subset(among))
+    with running(Replay({"unseen nodes that pass": len(in_spec & of & unseen)})):
+        try:
+            return Support(cluster, [tally], True).is_quorum(subset(in_spec).flags, subset(of))
+        except (Violation, PathEnd) as signal:
+            return type(signal)
+
+
+def test_if_no_path_objects_then_all_are_right_about_a_majority_of_a_group():
+    chance = random.Random(0)
+    for _ in range(1000):
+        counted, other, in_spec, of = ({*chance.choices(range(5), k=5)} for _ in range(4))
+        among = chance.choice([of, other])
+        found = {_is_majority(last, counted, among, in_spec, of) for last in range(1, 5)}
+        if Violation not in found or counted <= in_spec & of:
+            assert found == {2 * len(in_spec & of) > len(of)}

@@ -15,9 +15,11 @@ from types import FunctionType
 import pytest
 
 from ionian.conformance.code_proofs import subject_of
+from ionian.model_check.symbolic.code.live import Program
 from ionian.model_check.symbolic.code.sources import codes_in, digest_of
+from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.campaign import prove_all
-from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from tests.conformance.planted.quoting import requoted
 
 
@@ -72,3 +74,10 @@ def prove_calls(name, *calls, nodes=3):
         return replace(subject, obligations=[own[call] for call in calls or own])
 
     return prove_all(load, Settings(fresh=True))
+
+
+def doubts_for_any_size(name, call):
+    """Why the paths for any size do not prove an obligation. It seeks no counterexample."""
+    subject = subject_of(name, ANY_SIZE)
+    (obligation,) = [each for each in subject.obligations if each.name == call]
+    return prover._attempt(Program(subject.package), subject, obligation, Settings()).doubts

@@ -7,22 +7,53 @@ import logging
 import pytest
 
 from ionian.conformance.code_proofs import reproduction
-from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
-from tests.proofs.code.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
+from tests.proofs.code.test_mistakes import BEYOND_THE_MODELS, MISTAKES
+from tests.proofs.code.test_planted import CASES, PLANTED
 
 pytestmark = pytest.mark.slow
 MAJORITY = "len(voters) // 2 + 1"
 LARGE = "(len(node.config.voters) > 30)"
 NOT_COUNTED = "counts in the spec"
 IN_LARGE_CLUSTERS = [
-    ("advance, not leading", "raft.quorum", MAJORITY, f"min({MAJORITY}, 20)", "become_leader"),
+    ("quorums", "raft.quorum", MAJORITY, f"min({MAJORITY}, 20)", "A quorum is a majority"),
+    ("quorums", "raft.quorum", ">= self.majority", ">= min(self.majority, 20)", "A quorum is"),
+    ("quorums", "raft.quorum", "if old_voters else", "if 0 < len(old_voters) < 20 else", "quorum"),
     (
-        "advance, leading",
+        "change_members, leading",
+        "raft.membership",
+        "goal.voters == old_voters",
+        "len(goal.voters) == len(old_voters) > 30",
+        "is_small",
+    ),
+    (
+        "change_members, leading",
+        "raft.membership",
+        "if any(type(n)",
+        "if len(nodes) < 30 and any(type(n)",
+        "invalid id",
+    ),
+    (
+        "advance, not leading",
+        "raft.membership",
+        "in sorted(nodes)]",
+        f"in sorted(nodes) if n < 9 or not {LARGE}]",
+        "each other member",
+    ),
+    (
+        "read, leading",
+        "raft.reads",
+        "node.voters.nodes == (node.id,)",
+        "len(node.voters.nodes) > 30",
+        "answer_read",
+    ),
+    (
+        "quorums",
         "raft.quorum",
         "self.majority - 1]",
         "min(self.majority - 1, 9)]",
-        "advance_commit",
+        "reached_by_quorum",
     ),
     ("advance, not leading", "raft.election", "if vote}", f"if vote or {LARGE}}}", NOT_COUNTED),
     (
@@ -69,7 +100,7 @@ IN_LARGE_CLUSTERS = [
         "other values",
     ),
     (
-        "start",
+        "quorums",
         "raft.quorum",
         "self._ids = voters",
         "self._ids = voters[:9]",
@@ -112,21 +143,43 @@ IN_LARGE_CLUSTERS = [
 
 
 @pytest.mark.parametrize(("call", "module", "old", "new", "reason"), IN_LARGE_CLUSTERS)
-def test_the_watched_nodes_alone_prove_nothing(call, module, old, new, reason, monkeypatch):
-    monkeypatch.setattr(prover, "SIZES", ())  # the search for a small counterexample takes time
+def test_the_watched_nodes_alone_prove_nothing(call, module, old, new, reason):
     with edited(Edit(module, old, new)):
-        proof = prove_calls(module.split(".")[0], call, nodes=ANY_SIZE)
-    assert proof.verdict == "inconclusive"
-    found = next(iter(proof.doubts)).reason
-    assert reason in found
+        (doubt,) = doubts_for_any_size(module.split(".")[0], call)
+    assert reason in doubt.reason
 
 
-@pytest.mark.parametrize("nodes", [2, 4])
-def test_a_refutation_shows_a_small_cluster(nodes):
-    with edited(Edit("raft.quorum", MAJORITY, f"{MAJORITY} - (len(voters) == {nodes})")):
-        proof = prove_calls("raft", "advance, not leading", nodes=ANY_SIZE)
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "mistake",
+    [m for m in MISTAKES + BEYOND_THE_MODELS if m.edit.module.startswith("raft")],
+    ids=lambda mistake: mistake.name,
+)
+def test_the_default_proof_passes_no_wrong_edit(mistake):
+    with edited(mistake.edit):
+        assert _is_caught(mistake.call)
+
+
+@pytest.mark.long
+@pytest.mark.planted
+@pytest.mark.parametrize(("call", "name"), [case[1:] for case in CASES if case[0] == "raft"])
+def test_the_default_proof_passes_no_mutant(call, name):
+    (mutant,) = [m for m in PLANTED if (m.package, m.name) == ("raft", name)]
+    with mutant.in_place():
+        assert _is_caught(call)
+
+
+def _is_caught(call):
+    """In the calls of a node, a summary replaces the counting of quorums."""
+    return doubts_for_any_size("raft", call) or doubts_for_any_size("raft", "quorums")
+
+
+@pytest.mark.parametrize(("voters", "nodes"), [(2, 3), (4, 4)])
+def test_a_refutation_shows_a_small_cluster(voters, nodes):
+    with edited(Edit("raft.quorum", MAJORITY, f"{MAJORITY} - (len(voters) == {voters})")):
+        proof = prove_calls("raft", "quorums", nodes=ANY_SIZE)
         assert (proof.verdict, proof.nodes) == ("refuted", nodes)
-        with pytest.raises(AssertionError, match="become_leader"):
+        with pytest.raises(AssertionError, match="A quorum is a majority"):
             exec(reproduction(proof), {})
 
 

@@ -7,6 +7,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from ionian.impl.raft.configurations import Configurations
+from ionian.model_check.symbolic.proving import prover
 from ionian.proofs.code.raft.members.obligations import SUFFIX
 from ionian.report.code_proof import CodeProofResult
 from tests.conformance.planted.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
@@ -17,7 +18,7 @@ from tests.proofs.code.editing import Edit, edited, prove_calls
 
 def refuted(call):
     """The sentence of the claim that fails by default. The report's Python must fail, too."""
-    proof = prove_calls("raft", call + SUFFIX, nodes=DEFAULT_NODES)
+    proof = prove_calls("raft", call, nodes=DEFAULT_NODES)
     assert proof.verdict == "refuted", str(CodeProofResult(proof))
     with pytest.raises(AssertionError, match="This claim fails"):
         exec(reproduction(proof), {})
@@ -29,23 +30,76 @@ def test_paxos_has_no_such_proof(capsys):
     assert "the members of paxos never change" in capsys.readouterr().err
 
 
-def test_the_default_has_each_call_with_fixed_members_and_with_changes():
+def test_the_default_has_each_call_once_and_must_reach_all_code():
     default, fixed, changing = (
-        {each.name for each in subject_of("raft", *how).obligations}
+        [each.name.removesuffix(SUFFIX) for each in subject_of("raft", *how).obligations]
         for how in ([DEFAULT_NODES], [3], [3, True])
     )
-    assert default == fixed | changing
-    assert {name + SUFFIX for name in fixed if "leading" in name} < changing
+    assert default == changing
+    assert set(fixed) < set(default) == subject_of("raft", DEFAULT_NODES).coverage.obligations
 
 
 @pytest.mark.slow
 def test_the_verdict_names_the_number_of_ids():
-    proof = prove_calls("raft", "interface", "batches" + SUFFIX, nodes=DEFAULT_NODES)
+    proof = prove_calls("raft", "interface", "batches", nodes=DEFAULT_NODES)
     text = " ".join(str(CodeProofResult(proof)).split())
-    assert "for any number of fixed members and for changes of members among 3 ids" in text
-    assert "not covered: changes among more ids" in text
+    assert "for any number of ids with membership changes, but without leases" in text
     proof.subject = replace(subject_of("raft", 4, True), obligations=proof.subject.obligations)
-    assert "durable-raft, for changes of members among 4 ids" in str(CodeProofResult(proof))
+    assert "durable-raft, for 4 ids\nwith membership changes" in str(CodeProofResult(proof))
+
+
+@pytest.mark.long
+def test_a_mistake_that_needs_four_ids_is_refuted_with_four():
+    stay = "len(set(old_voters) & set(goal.voters))"
+    is_simple = f"2 * {stay} > max(len(old_voters), len(goal.voters))"
+    with edited(
+        Edit("raft.membership", "goal.voters == old_voters", is_simple),
+        Edit(
+            "raft.membership",
+            "if is_joint or",
+            "if node.commit_index < node.term_start or is_joint or",
+        ),
+    ):
+        proof = prove_calls("raft", "change_members, leading", nodes=DEFAULT_NODES)
+    assert (proof.verdict, proof.nodes) == ("refuted", 4)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("valid", ["0 <= n < LIMIT", "0 < n <= LIMIT"])
+def test_an_invalid_id_must_be_refused(valid):
+    with edited(Edit("raft.membership", "0 < n < LIMIT", valid)):
+        assert "invalid id" in refuted("change_members, leading")
+
+
+AS_LOOPS = {
+    "if any(type(n) is not int or not 0 < n < LIMIT for n in nodes):": """for n in nodes:
+      if type(n) is not int or not 0 < n < LIMIT:""",
+    "[known.get(n) or Progress(n, node.log.last_index) for n in sorted(nodes)]": """[]
+    followers = []
+    for n in sorted(nodes):
+        found = known.get(n)
+        if found is None:
+            found = Progress(n, node.log.last_index)
+        followers.append(found)
+    node.followers = followers""",
+    "return all(p.match_index >= node.catch_up_index for p in node.followers if p.id in new)": """
+    for p in node.followers:
+        if p.id in new and p.match_index < node.catch_up_index:
+            return False
+    return True""",
+    "goal.voters == old_voters": "not has_new_voters and set(old_voters).issubset(goal.voters)",
+    "nodes.update(_previous(node).nodes)": "nodes |= set(_previous(node).nodes)",
+}
+
+
+@pytest.mark.long
+def test_a_refactor_of_the_changes_is_proved_for_any_ids(monkeypatch):
+    monkeypatch.setattr(prover, "SIZES", ())
+    with edited(*[Edit("raft.membership", *pair) for pair in AS_LOOPS.items()]):
+        proof = prove_calls(
+            "raft", "change_members, leading", "ready, leading", nodes=DEFAULT_NODES
+        )
+    assert proof, str(CodeProofResult(proof))
 
 
 @pytest.mark.slow
@@ -145,7 +199,7 @@ def test_an_iterable_is_also_a_collection(test):
 @pytest.mark.long
 def test_a_mistake_that_needs_a_long_log_is_open():
     with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
-        (doubt,) = prove_calls("raft", "start" + SUFFIX, nodes=DEFAULT_NODES).doubts
+        (doubt,) = prove_calls("raft", "start", nodes=DEFAULT_NODES).doubts
     assert "finds each configuration in its storage" in doubt.reason
 
 
@@ -157,7 +211,7 @@ def test_a_summary_takes_only_the_keywords_of_the_real_function():
             Edit("raft.members", "max(commands)", "max(commands := batch)"),
             Edit("raft.core", "has_members(commands)", rarely.format(keyword)),
         ):
-            return prove_calls("raft", "propose, not leading" + SUFFIX, nodes=DEFAULT_NODES)
+            return prove_calls("raft", "propose, not leading", nodes=DEFAULT_NODES)
 
     rarely = "has_members({}=commands) if self.current_term == 6 else has_members(commands)"
     assert outcome("commands").refuted
@@ -170,7 +224,7 @@ def test_a_summary_takes_only_the_keywords_of_the_real_function():
 def test_a_constant_must_not_hold_what_a_change_replaces(kept):
     last = "self.ignored_messages = 0"
     with edited(Edit("raft.state", last, f"{last}; self._peers = self.{kept}")):
-        (doubt,) = prove_calls("raft", "start" + SUFFIX, nodes=DEFAULT_NODES).doubts
+        (doubt,) = prove_calls("raft", "start", nodes=DEFAULT_NODES).doubts
     assert doubt.reason == "Raft._peers may hold a value outside its shape"
 
 

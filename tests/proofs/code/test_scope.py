@@ -20,8 +20,7 @@ from ionian.generate.proof_scopes import PAGE, PAXOS, RAFT, renewed
 from ionian.impl.paxos import Acceptor, AcceptorState, Nack
 from ionian.impl.raft import Config, Raft, Ready
 from ionian.model_check.symbolic.proving.scope import interface_of
-from ionian.proofs.code.raft.scope import SCOPE as FIXED
-from ionian.proofs.code.raft.scope import is_covered, is_excluded
+from ionian.proofs.code.raft.scope import FIXED_MEMBERS, is_covered, is_excluded
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 
@@ -30,7 +29,7 @@ def test_the_manual_has_the_scopes():
     assert renewed(page) == page, "run `python -m ionian.generate`"
 
 
-@pytest.mark.parametrize("scope", [RAFT, FIXED, PAXOS], ids=["raft", "fixed", "paxos"])
+@pytest.mark.parametrize("scope", [RAFT, FIXED_MEMBERS, PAXOS], ids=["raft", "fixed", "paxos"])
 def test_a_scope_names_exactly_the_interface(scope):
     assert scope.unknown_parts() == {}
     parts = [part for part, _ in interface_of(scope.package)]
@@ -129,7 +128,7 @@ def test_two_ballots_must_not_share_their_set_of_voters(monkeypatch):
     assert doubt.reason == "Learner._votes holds a container that belongs to others"
 
 
-@pytest.mark.parametrize("options", [{"lease_ticks": 5}, {"id": 2, "dynamic_members": True}])
+@pytest.mark.parametrize("options", [{"lease_ticks": 5}, {"id": 2**63, "dynamic_members": True}])
 def test_a_config_outside_is_excluded(options):
     config = Config(**{"id": 1, "voters": (1,)} | options)
     assert (is_covered(config), is_excluded(config)) == (False, True)

@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass
-from itertools import compress, product
 from typing import Any, cast
 
 from ionian.impl.raft import Config, Raft
 from ionian.impl.raft.configurations import Configurations
 from ionian.impl.raft.progress import Flow, Progress
-from ionian.model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Shaped, Table
-from ionian.model_check.symbolic.values.choices import cases_of, choice, resolve, same
-from ionian.model_check.symbolic.values.lists import List
+from ionian.model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Table
+from ionian.model_check.symbolic.values.choices import Case, cases_of, same
+from ionian.model_check.symbolic.values.clusters import Cluster, at_most
+from ionian.model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.rows import Rows as NodeRows
 from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.tables import dict_of
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
 from ionian.proofs.code.raft import fields
 from ionian.proofs.code.raft.arbitrary import Scene, proof_of_the_spec
 from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
-from ionian.proofs.code.raft.members.encoding import is_marked
+from ionian.proofs.code.raft.members.encoding import is_marked, is_valid
 from ionian.proofs.code.raft.members.invariant import OF_MEMBERS, ends_of, uses_the_latest
 from ionian.proofs.code.raft.members.rows import (
     Rows,
@@ -60,23 +60,28 @@ class _Start:
 
 
 class SceneWithMembers(Scene):
-    """`voters` are all ids that may ever be members, the node's own first."""
+    """`voters` are all ids that the cluster ever has, or the watched ones. The own is the first."""
+
+    def __init__(self, nodes: int, leads: bool, lowest: int | None = 1) -> None:
+        """With None as the lowest id, the peers are any integers."""
+        self._lowest = lowest
+        super().__init__(nodes, leads)
 
     def _any_cluster(self, nodes: int) -> Config:
-        self.encoding = any_encoding(nodes)
-        self.me, *self.peers = self.voters = tuple(self.encoding.ids)
+        self.encoding = any_encoding(nodes, self._lowest)
+        self.me, *self.peers = self.voters = self.encoding.ids
+        now.run.define(is_valid(self.me))
         if now.is_symbolic:
             summaries().functions[id(Configurations)] = new_configurations
         self.fields = fields.Fields(self.voters, self.peers)
         self.fields.node = {**self.fields.node, **NODE}
         self.spec = StateWithMembers(durable_raft(proof_of_the_spec, "members"), self.encoding)
         self._start: _Start | None = None
-        self._all: list[Progress] = []
-        self._some: list[Progress] | None = None
-        given = {"id": self.me, "voters": decoded(self.encoding.first).voters}
-        return cast(
-            "Config", Record(Config, **OPTIONS).any("config", dynamic_members=True, **given)
-        )
+        first = self.encoding.first
+        is_dynamic = not_(flag("lacks dynamic_members"))
+        now.run.define(any_of(is_dynamic, self.encoding.groups(first).voters.flags[0]))
+        given = {"id": self.me, "voters": decoded(first).voters, "dynamic_members": is_dynamic}
+        return cast("Config", Record(Config, **OPTIONS).any("config", **given))
 
     def _any_node(self, leads: bool) -> Raft:
         rows = Rows.any("configurations")
@@ -106,44 +111,38 @@ class SceneWithMembers(Scene):
         return w
 
     def _drop_any_followers(self) -> None:
-        """The list of followers is a choice. So only the calls that read it fork on it."""
-        node = self.world.node
-        self._all = list(node.followers)
-        if not self._all:
-            return
-        stay = [not_(flag(f"p{place} is no follower")) for place, _ in enumerate(self._all, 1)]
-        pairs = list(zip(stay, self._all, strict=True))
-        for stays, p in pairs:
+        node, ids = self.world.node, self.voters
+        peers = [(not_(flag(f"p{i} is no follower")), p) for i, p in enumerate(node.followers, 1)]
+        for stays, p in peers:
             # Such a Progress satisfies each clause, and counts for nothing.
             now.run.assume(any_of(stays, all_of(p.read_round == 0, same(p.flow, Flow.PROBE))))
-        options = []
-        for chosen in product((True, False), repeat=len(stay)):
-            when = all_of(*[c if yes else not_(c) for c, yes in zip(stay, chosen, strict=True)])
-            some = list(compress(self._all, chosen))
-            options.append((when, _as_list(some)))
-        node.followers = self._some = choice(options)
-        node.progress = dict_of([(p.id, (stays, p)) for stays, p in pairs])
+        if not isinstance(ids, Cluster):
+            node.followers = [p for stays, p in peers if stays]
+            node.progress = {p.id: p for p in node.followers}
+        elif peers:
+            self._hold_as_crowd(ids, peers)
 
-    @contextmanager
-    def with_each_follower(self) -> Iterator[None]:
-        """For claims: while the list of followers is the first choice, it has all peers."""
+    def _hold_as_crowd(self, ids: Cluster, peers: list[Case[Progress]]) -> None:
         node = self.world.node
-        found = node.followers
-        lists: list[Any] = [each for _, each in cases_of(found)]
-        is_first = now.is_symbolic and found is self._some and not any(x.has_changed for x in lists)
-        node.followers = _as_list(self._all) if is_first else resolve(found)
-        try:
-            yield
-        finally:
-            node.followers = found
+        unseen, which = at_most("unseen followers", ids.unseen), now.run.new("followers", int)
+        rows = NodeRows(ids, ((False, None), *peers), unseen, which=which)
+        self.world.first_followers = rows
+        node.followers = cast("list[Progress]", CrowdList(rows))
+        node.progress = cast("dict[int, Progress]", CrowdDict(rows, self._unseen_follower))
+        # `leader_follows_its_members` is claimed of each watched node, so it holds for this one.
+        is_unseen, target = cases_of(node.transfer_target)[-1]
+        for nodes in (node.progress, node.log.configurations.latest.voters):
+            now.run.assume(implies(is_unseen, cast("Crowd", nodes).has(target)))
+
+    def _unseen_follower(self, peer: int) -> Progress:
+        return self.objects.read_only(self.templates.followers[0], fields.PROGRESS, id=peer)
 
     def claim_invariant(self) -> None:
         """The further clauses replace the one that makes each peer a follower."""
         w = self.world
         now.run.show("members", lambda: describe(w.node.log.configurations))
         kept = [each for each in INVARIANT.clauses if each is not only_a_leader_has_followers]
-        with self.with_each_follower():
-            INVARIANT.claim(w, only=kept)
+        INVARIANT.claim(w, only=kept)
         self._claim_further_clauses()
 
     def _claim_further_clauses(self) -> None:
@@ -162,15 +161,6 @@ class SceneWithMembers(Scene):
                 now.run.claim(claim, unmoved[clause])
             else:
                 OF_MEMBERS.claim(w, only=[clause])
-
-    def shaped(self) -> dict[str, Shaped]:
-        """With each Progress that the node may have."""
-        with self.with_each_follower():
-            return super().shaped()
-
-
-def _as_list(followers: list[Progress]) -> list[Progress]:
-    return cast("list[Progress]", List([*followers])) if now.is_symbolic else followers
 
 
 class _Any(OneOf):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
-from itertools import combinations, compress, product
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from itertools import combinations, product
 from typing import cast
 
 from ionian.impl.raft import Snapshot, removal
@@ -11,21 +12,23 @@ from ionian.impl.raft import members as real
 from ionian.impl.raft.members import MARK, Members
 from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code.live import EVERYTHING
-from ionian.model_check.symbolic.proving.obligations import result
-from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Among, DictOf, ListOf, SetOf
+from ionian.model_check.symbolic.proving.obligations import result, run_test
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
 from ionian.model_check.symbolic.shapes.constants import frozen
-from ionian.model_check.symbolic.shapes.ids import any_ids
-from ionian.model_check.symbolic.values.choices import one_of, resolve, same, type_of
-from ionian.model_check.symbolic.values.clusters import LIMIT
-from ionian.model_check.symbolic.values.groups import Group, rises
-from ionian.model_check.symbolic.values.lists import List, items_of
+from ionian.model_check.symbolic.shapes.ids import any_cluster
+from ionian.model_check.symbolic.spec.quorums import Support
+from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
+from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, Subset, same_flags
+from ionian.model_check.symbolic.values.crowds import ids_in
+from ionian.model_check.symbolic.values.iterables import Listed
+from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
 from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.members import quorums as formulas
 from ionian.proofs.code.raft.members import summaries
-from ionian.proofs.code.raft.members.encoding import Flags, Groups, are_equal, is_marked
+from ionian.proofs.code.raft.members.encoding import ROLE, Flags, Groups, is_marked
 from ionian.proofs.code.raft.scope import RESERVED
 
 _BOTH = "a joint configuration needs both majorities"
@@ -35,19 +38,15 @@ _LONG = 5_000_000
 _STRINGS = (b"", b"x", b"1;", b"\n", b"\xff\xfe", b"x" + MARK + b"1;;;;")
 
 
-def _any_groups(nodes: int) -> tuple[Sequence[int], Groups]:
-    ids = any_ids("node", nodes, lowest=1)
-    for low, high in combinations(ids, 2):
-        now.run.define(low < high)
-    places = range(1, nodes + 1)
-    groups = Groups(*[tuple(flag(f"{i} in {name}") for i in places) for name in Groups._fields])
-    now.run.define(any_of(*groups.voters))
+def _any_groups(nodes: int) -> tuple[tuple[int, ...], Groups]:
+    ids = any_cluster(ROLE, nodes, lowest=1)
+    groups = Groups(*[Subset.any(ids, name) for name in Groups._fields])
+    now.run.define(groups.voters.is_filled())
     return ids, groups
 
 
 def _holds_just(ids: Sequence[int], found: tuple[int, ...], wanted: Flags) -> bool:
-    has_them = are_equal([summaries.flags_of(ids, found)], [wanted])
-    return all_of(type_of(found) is tuple, len(found) == sum(wanted), has_them)
+    return same_flags(summaries.subset_of(ids, found).flags, wanted)
 
 
 def _show(thing: object) -> None:
@@ -59,54 +58,78 @@ def _show(thing: object) -> None:
 def members(nodes: int) -> None:
     """`Members` keeps its groups, and `nodes` has all their ids."""
     ids, groups = _any_groups(nodes)
-    given = [
-        Group(list(zip(flags, ids, strict=True))) if now.is_symbolic else (*compress(ids, flags),)
-        for flags in groups
-    ]
+    given = [ids_in(ids, group) for group in groups]
     count = resolve(one_of("groups", 4, 3, 2, 1))
-    now.run.assume(not any_of(*sum(groups[count:], ())))
+    now.run.assume(not_(any_of(*[group.is_filled() for group in groups[count:]])))
     made = frozen(result(Members, *given[:count], quietly=False))
     _show(made)
     held = fields_of(made)
-    is_kept = tuple(held) == Groups._fields and same(tuple(held.values()), tuple(given))
+    are_kept = [_holds_just(ids, getattr(made, f), g.flags) for f, g in groups._asdict().items()]
+    is_kept = tuple(held) == Groups._fields and all_of(*are_kept)
     now.run.claim("`Members` keeps its four groups.", is_kept)
-    is_settled = not_(any_of(*groups.old_voters, *groups.next_voters))
+    is_settled = not_(any_of(groups.old_voters.is_filled(), groups.next_voters.is_filled()))
     sentence = "Only the last configuration of a change is settled."
     now.run.claim(sentence, result(getattr, made, "is_settled") == is_settled)
     found = result(getattr, made, "nodes")
-    is_right = all_of(rises(found), _holds_just(ids, found, groups.nodes))
-    now.run.claim("`Members.nodes` has the ids of all groups, sorted.", is_right)
+    is_right = _holds_just(ids, found, groups.nodes)
+    now.run.claim("`Members.nodes` has the ids of all groups.", is_right)
 
 
 def quorums(nodes: int) -> None:
     """`Voters` counts both majorities, and changes neither itself nor its arguments."""
     ids, groups = _any_groups(nodes)
-    given = [tuple(compress(ids, flags)) for flags in groups[:2]]
+    given = [ids_in(ids, group) for group in groups[:2]]
     if not given[1] and flag("has one argument"):
         del given[1]
     voters = frozen(result(Voters, *given, quietly=False))
     _show(voters)
-    has_them = _holds_just(ids, voters.nodes, summaries.deciding(groups))
+    has_them = _holds_just(ids, voters.nodes, groups.deciding)
     now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
-    now.run.claim(_QUORUM, voters.majority == len(given[0]) // 2 + 1)
-    for some in map(frozen, _any_supporters(ids)):
-        flags = summaries.flags_of(ids, some)
-        now.run.claim(_QUORUM, result(voters.is_quorum, some) == summaries.is_quorum(groups, flags))
-        is_right = result(voters.is_veto, some) == summaries.is_veto(groups, flags)
+    now.run.claim(_QUORUM, voters.majority == groups.voters.size() // 2 + 1)
+    if flag("asks for a quorum"):
+        _is_quorum(ids, groups, voters)
+    else:
+        _reached_by_quorum(ids, groups, voters)
+
+
+def _is_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
+    some: Collection[int] = SetOf(ids).any("supporters")
+    some = frozen(Listed.any(ids, "listed").as_list() if flag("is a list") else some)
+    flags = formulas.flags_of(ids, some)
+    is_quorum = result(voters.is_quorum, some, quietly=False)
+    if not formulas.is_exact(groups):
+        _claim_majorities(_QUORUM, ids, groups, flags, when=is_quorum)
+    is_veto = result(voters.is_veto, some)
+    now.run.claim(_QUORUM, type_of(is_quorum) is type_of(is_veto) is bool)
+    if formulas.is_exact(groups):
+        now.run.claim(_QUORUM, is_quorum == formulas.is_quorum(groups, flags))
+        is_right = is_veto == formulas.is_veto(groups, flags)
         now.run.claim("A veto is a majority of the voters, or of the old voters.", is_right)
+
+
+def _reached_by_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
     reached = frozen(DictOf(ids, NUMBER).any("reached"))
-    present = summaries.flags_of(ids, reached)
-    now.run.assume(all_of(*map(implies, summaries.deciding(groups), present)))
-    values = [next((x for key, (_, x) in entries_of(reached) if key is n), 0) for n in ids]
+    now.run.assume(all_of(*map(implies, groups.deciding, formulas.flags_of(ids, reached))))
+    values = formulas.values_of(ids, reached)
     found = result(voters.reached_by_quorum, reached, quietly=False)
-    now.run.claim(_REACHED, found == summaries.reached_by_quorum(groups, values))
+    now.run.claim(_REACHED, type_of(found) is int)
+    if formulas.is_exact(groups):
+        now.run.claim(_REACHED, found == formulas.reached_by_quorum(groups, values))
+    else:
+        _claim_majorities(_REACHED, ids, groups, tuple(value >= found for value in values))
 
 
-def _any_supporters(ids: Sequence[int]) -> Iterator[Collection[int]]:
-    yield SetOf(ids).any("supporters")
-    listed = [Among(ids).any("supporter") for _ in ids]
-    for count in range(len(ids) + 1):
-        yield cast("list[int]", List([*listed[:count]])) if now.is_symbolic else listed[:count]
+def _claim_majorities(
+    claim: Claim, ids: tuple[int, ...], groups: Groups, nodes: Flags, when: bool = True
+) -> None:
+    """A count that does not show its group is taken for the voters', if it is the last one."""
+    tallies = now.path.tallies
+    guesses = [groups.old_voters] * (len(tallies) - 1) + [groups.voters]
+    tallies = [replace(t, among=t.among or g) for t, g in zip(tallies, guesses, strict=False)]
+    support = Support(cast("Cluster", ids), tallies, when)
+    for group in groups[:2]:
+        is_majority = support.is_quorum(nodes, group)
+        now.run.claim(claim, implies(all_of(when, group.is_filled()), is_majority))
 
 
 def batches(nodes: int) -> None:
@@ -124,16 +147,20 @@ def batches(nodes: int) -> None:
 
 
 def encoding(nodes: int) -> None:
-    """The replay tries each configuration of three ids. This is a test: texts have no model."""
+    """A test, because strings have no model: all configurations of three ids, and large ones."""
     if now.is_symbolic:
         now.path.search.dependencies.add(EVERYTHING)
-        return
+    run_test(_test_encoding)
+
+
+def _test_encoding() -> None:
     is_apart = all(each.startswith(RESERVED) for each in (MARK, *removal.CONTEXTS))
     now.run.claim("The mark sorts after all commands.", is_apart)
     for data in (*_STRINGS, *removal.CONTEXTS):
         now.run.claim("Other bytes hold no members.", result(_read, data) == (None, data, False))
-    subsets = [each for size in range(4) for each in combinations((1, 20, LIMIT - 1), size)]
-    for number, groups in enumerate(product(subsets[1:], subsets, subsets, subsets)):
+    subsets = [each for size in range(4) for each in combinations((20, 1, LIMIT - 1), size)]
+    large = [[tuple(range(size, 0, -1))] * 4 for size in (*range(4, 40), 5000)]
+    for number, groups in enumerate([*product(subsets[1:], subsets, subsets, subsets), *large]):
         given, rest = Members(*groups), _STRINGS[number % len(_STRINGS)]
         rest = rest if number else bytes(_LONG)
         data = result(given.encode) + rest

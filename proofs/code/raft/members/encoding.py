@@ -2,15 +2,17 @@
 
 A symbolic string is only its rank among all strings. Those from some rank on are *marked*, because
 a configuration sorts after every command. Functions of the rank give the configuration a number,
-and say what follows it. Functions of that number say which ids each group has. So two strings
-agree if their numbers are equal. In a replay, `impl/raft/members.py` reads the real bytes.
+and say what follows it. Functions of that number say which watched ids each group has, and count
+its unseen ones. So two strings agree if their numbers are equal. In a replay,
+`impl/raft/members.py` reads the real bytes.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cache
-from itertools import combinations
+from dataclasses import replace
+from functools import cache, reduce
+from itertools import combinations, compress
 from typing import Any, NamedTuple, cast
 
 import z3
@@ -18,6 +20,7 @@ import z3
 from ionian.impl.raft.members import Members, members_in, without_members
 from ionian.model_check.symbolic.paths.inputs import SMALL
 from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.clusters import LIMIT, Subset, is_zero, unseen_in
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.terms import (
     Bool,
@@ -25,48 +28,63 @@ from ionian.model_check.symbolic.values.terms import (
     Int,
     all_of,
     any_of,
+    greatest,
     implies,
     ite,
     not_,
 )
 
-Flags = tuple[bool, ...]
-"""For each id of the cluster, in their order in the scene: whether a group has it."""
-
+ROLE = "node"
+"""The name of the cluster's ids among the inputs."""
 _FIRST_MARKED = terms.variable(Int, "the first marked rank")
 _HEAD = terms.declared("number of the members")
 _REST = terms.declared("rank after the members")
 
 
+Flags = tuple[bool, ...]
+"""For each watched id, the node's own first: whether a group has it."""
+
+
+class Goal(NamedTuple):
+    """The members at the end of a change."""
+
+    voters: Flags
+    learners: Flags
+
+
 class Groups(NamedTuple):
     """The content of a configuration."""
 
-    voters: Flags
-    old_voters: Flags
-    learners: Flags
-    next_voters: Flags
+    voters: Subset
+    old_voters: Subset
+    learners: Subset
+    next_voters: Subset
 
     @property
     def nodes(self) -> Flags:
-        """The ids that are in any group."""
-        return tuple(map(any_of, *self))
+        """The watched ids that are in any group."""
+        return tuple(map(any_of, *[group.flags for group in self]))
 
     @property
-    def goal(self) -> tuple[Flags, Flags]:
-        """The voters and the learners at the end of its change."""
-        waits = all_of(any_of(*self.next_voters), not_(any_of(*self.old_voters)))
-        pairs = zip(self.next_voters, self.voters, strict=True)
-        return tuple(ite(waits, new, old) for new, old in pairs), self.learners
+    def deciding(self) -> Flags:
+        """The watched voters and old voters."""
+        return tuple(map(any_of, self.voters.flags, self.old_voters.flags))
+
+    @property
+    def goal(self) -> Goal:
+        """Where its change ends."""
+        waits = all_of(self.next_voters.is_filled(), not_(self.old_voters.is_filled()))
+        return Goal(self.voters.unless(waits, self.next_voters).flags, self.learners.flags)
 
 
-def _iff(a: Any, b: Any) -> Any:
-    return a == b
-
-
-def are_equal(a: Sequence[Flags], b: Sequence[Flags]) -> bool:
+def are_equal(a: Sequence[Subset], b: Sequence[Subset]) -> bool:
     """Whether some groups have the same ids as others."""
-    pairs = zip(sum(a, ()), sum(b, ()), strict=True)
-    return all_of(*[x is y or terms.make(Bool, _iff, x, y) for x, y in pairs])
+    return all_of(*[x.equals(y) for x, y in zip(a, b, strict=True)])
+
+
+def is_valid(node: int) -> bool:
+    """Whether a configuration can hold an id."""
+    return all_of(node > 0, node < LIMIT)
 
 
 def _agree(a: Any, b: Any) -> Any:
@@ -101,23 +119,39 @@ def _bit(group: str, place: int) -> Callable[[Any], Any]:
     return lambda rank: function(_HEAD(rank))
 
 
+def _term_of(key: object) -> Any:
+    return key.term if isinstance(key, terms.Key) else key
+
+
+def _subset_at(rank: object, name: str, flags: Flags, unseen: int) -> Subset:
+    """`unseen` is the number of all unseen nodes."""
+    if is_zero(unseen):
+        return Subset(flags)
+    head = terms.make(Int, _HEAD, rank)
+    count = terms.make(Int, terms.declared(f"unseen nodes in {name}"), head)
+    which = terms.make(Int, terms.declared(f"unseen {name}"), head)
+    return Subset(flags, ite(all_of(unseen > 0, count > 0), count, 0), which)
+
+
 @cache
-def _groups_at(key: object, count: int) -> Groups:
-    rank = key.term if isinstance(key, terms.Key) else key
-    found = [[terms.make(Bool, _bit(g, i), rank) for i in range(count)] for g in Groups._fields]
-    voters = found[0]
-    voters[0] = any_of(voters[0], not_(any_of(*voters[1:])))  # the encoding needs a voter
-    return Groups(*map(tuple, found))
+def _groups_at(key: object, watched: int, key_of_unseen: object) -> Groups:
+    rank, found = _term_of(key), []
+    for name in Groups._fields:
+        flags = tuple(terms.make(Bool, _bit(name, i), rank) for i in range(watched))
+        found.append(_subset_at(rank, name, flags, _term_of(key_of_unseen)))
+    voters, *others = found
+    has_the_first = any_of(voters.flags[0], not_(voters.is_filled()))  # an encoding needs a voter
+    return Groups(replace(voters, flags=(has_the_first, *voters.flags[1:])), *others)
 
 
 class Encoding:
-    """The configurations of a few ids, and the one with which the cluster has begun."""
+    """The configurations of a cluster's ids, and the one with which it has begun."""
 
-    def __init__(self, ids: Sequence[int]) -> None:
+    def __init__(self, ids: tuple[int, ...]) -> None:
         self.ids = ids
         self.first = now.run.new("first members", bytes)
         now.run.define(is_marked(self.first))
-        now.run.define(not_(any_of(*sum(self.groups(self.first)[1:], ()))))
+        now.run.define(not_(any_of(*[group.is_filled() for group in self.groups(self.first)[1:]])))
         now.run.wish(self._wishes)
 
     def _wishes(self, _: object) -> list[bool]:
@@ -126,16 +160,28 @@ class Encoding:
         for a, b in combinations(marked, 2):
             are_alike = are_equal(self.groups(a), self.groups(b))
             wishes.append(implies(are_alike, self.agree(a, b), rest_of(a) != rest_of(b)))
+        for rank in marked:
+            wishes += map(implies, self.groups(rank).nodes, map(is_valid, self.ids))
         return wishes + [rest_of(rank) >= b"" for rank in marked]
 
     def groups(self, held: bytes | Members) -> Groups:
         """Of a marked string, or of `Members`. For any other string, the result means nothing."""
         if now.is_symbolic:
-            return _groups_at(terms.key_of(held), len(self.ids))
+            return self._groups_at(held)
         members = members_in(held) or Members(()) if isinstance(held, bytes) else held
         groups = [getattr(members, name) for name in Groups._fields]
         now.run.define(all(n in self.ids for group in groups for n in group))
-        return Groups(*[tuple(n in group for n in self.ids) for group in groups])
+        return Groups(*[Subset(tuple(n in group for n in self.ids)) for group in groups])
+
+    def _groups_at(self, rank: object) -> Groups:
+        return _groups_at(terms.key_of(rank), len(self.ids), terms.key_of(unseen_in(self.ids)))
+
+    def union(self, held: bytes, count: int) -> Subset:
+        """The nodes in the first so many groups of a symbolic string."""
+        groups = self.groups(held)[:count]
+        flags = tuple(map(any_of, *[group.flags for group in groups]))
+        found = _subset_at(held, f"{count} groups", flags, unseen_in(self.ids))
+        return replace(found, unseen=reduce(greatest, [g.unseen for g in (found, *groups)]))
 
     def agree(self, a: bytes | Members, b: bytes | Members) -> bool:
         """Whether two configurations have the same groups."""
@@ -168,8 +214,8 @@ class Encoding:
         if not value(terms.make(Bool, _is_marked, rank)):
             return None
         groups = [
-            tuple(sorted(value(n) for n, has in zip(self.ids, flags, strict=True) if value(has)))
-            for flags in _groups_at(rank, len(self.ids))
+            tuple(sorted(compress(map(value, self.ids), map(value, group.flags))))
+            for group in self._groups_at(rank)
         ]
         rest: bytes = value(terms.make(Bytes, _rest, rank))
         with running(None):

@@ -6,21 +6,29 @@ The first clauses say that `Configurations.at` gives the configuration of the sp
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import combinations
 from typing import Any
 
 from ionian.impl.raft import Role
 from ionian.model_check.symbolic.proving.obligations import Invariant, Statement
-from ionian.model_check.symbolic.values.choices import cases_of, identical, is_none, same, type_of
-from ionian.model_check.symbolic.values.groups import rises
+from ionian.model_check.symbolic.values.choices import (
+    Case,
+    identical,
+    is_none,
+    resolve,
+    same,
+    type_of,
+)
+from ionian.model_check.symbolic.values.crowds import Crowd
 from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.tables import each_entry
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft.invariant import Facts
 from ionian.proofs.code.raft.members.encoding import is_marked
+from ionian.proofs.code.raft.members.quorums import flags_of
 from ionian.proofs.code.raft.members.rows import Rows, rows_in
 from ionian.proofs.code.raft.members.state import command_at, spec_of
-from ionian.proofs.code.raft.members.summaries import flags_of
 from ionian.proofs.code.raft.world import World
 
 OF_MEMBERS = Invariant[World]()
@@ -107,20 +115,31 @@ def uses_the_latest(w: World) -> bool:
 
 @clause()
 def followers_are_listed_twice(w: World) -> Facts:
-    """`followers` and `progress` hold the same objects, for some peers in rising order."""
-    yield type_of(w.node.progress) is dict
-    for when, followers in cases_of(w.node.followers):
-        yield implies(when, type_of(followers) is list)
-        yield implies(when, _are_the_followers(w, list(followers)))
+    """`followers` and `progress` hold the same objects, at most one for each peer."""
+    followers: Any = resolve(w.node.followers)
+    yield type_of(w.node.progress) is dict and type_of(followers) is list
+    if isinstance(followers, Crowd):
+        rows = followers.rows
+        yield not rows.extra
+        yield all_of(*[any_of(not_(c), own) for c, own in rows.by_node(_is_for).cases()])
+        yield _are_the_followers(w, rows.cases())
+    else:
+        yield all_of(*[p.id != q.id for p, q in combinations(followers, 2)])
+        yield _are_the_followers(w, [(True, p) for p in followers])
 
 
-def _are_the_followers(w: World, followers: list[Any]) -> bool:
+def _is_for(node: int, progress: Any) -> object:
+    return progress.id == node
+
+
+def _are_the_followers(w: World, followers: list[Case[Any]]) -> bool:
     def is_listed(n: int, found: object) -> bool:
-        return any_of(*[all_of(p.id == n, identical(found, p)) for p in followers])
+        return any_of(*[all_of(c, p.id == n, identical(found, p)) for c, p in followers])
 
-    ids, progress = [p.id for p in followers], w.node.progress
-    are_peers = [holds_item(w.peers, n) for n in ids]
-    return all_of(rises(ids), *are_peers, *flags_of(ids, progress), each_entry(progress, is_listed))
+    progress = w.node.progress
+    are_peers = [implies(c, holds_item(w.peers, p.id)) for c, p in followers]
+    are_keys = [implies(c, *flags_of([p.id], progress)) for c, p in followers]
+    return all_of(*are_peers, *are_keys, each_entry(progress, is_listed))
 
 
 @clause()
@@ -134,5 +153,6 @@ def leader_follows_its_members(w: World) -> Facts:
     )
     for place, (peer, is_tracked) in enumerate(zip(w.peers, tracked, strict=True), 1):
         yield implies(all_of(leads, groups.nodes[place]), is_tracked)
+        yield implies(is_tracked, any_of(groups.nodes[place], node.log.configurations.index > 0))
         yield any_of(is_tracked, w.spec.read("match_index", (w.me, peer)) == 0)
-        yield implies(same(node.transfer_target, peer), groups.voters[place])
+        yield implies(same(node.transfer_target, peer), groups.voters.flags[place])

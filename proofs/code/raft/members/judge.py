@@ -9,6 +9,7 @@ from ionian.impl.raft import Ready, Role, messages, removal
 from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.proving.obligations import Refused
 from ionian.model_check.symbolic.values.choices import one_of, resolve, same
+from ionian.model_check.symbolic.values.clusters import same_flags
 from ionian.model_check.symbolic.values.lists import holds_item, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
@@ -16,9 +17,9 @@ from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.arrivals import Arrival, reserved_contexts
 from ionian.proofs.code.raft.judge import Judge
 from ionian.proofs.code.raft.members.arbitrary import SceneWithMembers
-from ionian.proofs.code.raft.members.encoding import Flags, are_equal, is_marked, rest_of
+from ionian.proofs.code.raft.members.encoding import Goal, is_marked, rest_of
+from ionian.proofs.code.raft.members.quorums import flags_of
 from ionian.proofs.code.raft.members.state import command_at, define_snapshot, spec_of
-from ionian.proofs.code.raft.members.summaries import flags_of
 from ionian.proofs.code.raft.world import term_at
 
 T = TypeVar("T")
@@ -30,7 +31,7 @@ class JudgeOfMembers(Judge):
     """Judges a call at a node whose members may change."""
 
     scene: SceneWithMembers
-    goal: tuple[Flags, Flags] | None = None
+    goal: Goal | None = None
     """If this call may append a configuration: the voters and learners that it must lead to."""
     _snapshot: bytes | None = None
 
@@ -65,15 +66,10 @@ class JudgeOfMembers(Judge):
             now.run.claim("The entry of a change holds a configuration, and no command.", is_plain)
             groups = encoding.groups(command)
             voters = spec_of(w).set_of(groups.voters)
-            w.spec.take("change_members", w.me, command, voters, any_of(*groups.old_voters))
+            w.spec.take("change_members", w.me, command, voters, groups.old_voters.is_filled())
             sentence = "Each entry of a change leads to the members that the caller has named."
-            now.run.claim(sentence, are_equal(groups.goal, self.goal))
+            now.run.claim(sentence, all_of(*map(same_flags, groups.goal, self.goal)))
         super()._append()
-
-    def judge_output(self) -> None:
-        """Any follower may confirm a read."""
-        with self.scene.with_each_follower():
-            super().judge_output()
 
     def _message(self, m: Message, waits: bool) -> None:
         if type(m) is not messages.ReadReply:

@@ -10,12 +10,17 @@ from typing import Any, cast
 
 from ionian.impl.raft import ProposalRefused, UsageError
 from ionian.model_check.symbolic.code.restarts import Restart
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Refused, Subject
+from ionian.model_check.symbolic.proving.obligations import (
+    ANY_SIZE,
+    SIZES,
+    Obligation,
+    Refused,
+    Subject,
+)
 from ionian.model_check.symbolic.proving.scope import Body
-from ionian.model_check.symbolic.shapes import Among
 from ionian.model_check.symbolic.values.choices import one_of, resolve
-from ionian.model_check.symbolic.values.clusters import LIMIT
-from ionian.model_check.symbolic.values.iterables import any_iterable
+from ionian.model_check.symbolic.values.clusters import Cluster, same_flags
+from ionian.model_check.symbolic.values.iterables import Listed
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import (
@@ -23,7 +28,6 @@ from ionian.model_check.symbolic.values.terms import (
     any_of,
     flag,
     implies,
-    ite,
     not_,
     number,
 )
@@ -31,14 +35,14 @@ from ionian.proofs.code.raft import obligations, writes
 from ionian.proofs.code.raft.judge import describe
 from ionian.proofs.code.raft.members import contracts
 from ionian.proofs.code.raft.members.arbitrary import SceneWithMembers
-from ionian.proofs.code.raft.members.encoding import are_equal
+from ionian.proofs.code.raft.members.encoding import Goal, is_valid
 from ionian.proofs.code.raft.members.invariant import uses_the_latest
 from ionian.proofs.code.raft.members.judge import JudgeOfMembers
+from ionian.proofs.code.raft.members.quorums import flags_of
 from ionian.proofs.code.raft.members.rounds import Changing, ChangingAndSending, Starting
 from ionian.proofs.code.raft.members.row_contracts import configurations
-from ionian.proofs.code.raft.members.scope import DEFAULT_IDS, SCOPE
 from ionian.proofs.code.raft.members.state import spec_of
-from ionian.proofs.code.raft.members.summaries import deciding, flags_of
+from ionian.proofs.code.raft.scope import SCOPE
 from ionian.proofs.code.raft.world import World
 
 Call = Callable[[World, JudgeOfMembers], None]
@@ -47,28 +51,23 @@ Call = Callable[[World, JudgeOfMembers], None]
 def change_members(w: World, judge: JudgeOfMembers) -> None:
     """The caller names any integers as voters and learners, in any kind of collection."""
     ids, before = judge.scene.voters, w.mine.log.last
-    count = resolve(one_of("named nodes", *range(len(ids) + 1)))
-    named = tuple(_any_named_id(ids) for _ in range(count))
-    split = resolve(one_of("named voters", *range(count + 1)))
-    voters, learners = named[:split], named[split:]
-    judge.goal = flags_of(ids, voters), flags_of(ids, learners)
+    voters, learners = Listed.any(ids, "voters"), Listed.any(ids, "learners")
+    judge.goal = Goal(voters.nodes.flags, learners.nodes.flags)
+    now.run.show("named", lambda: f"voters {voters.as_list()}, learners {learners.as_list()}")
+    given = [voters.as_any_iterable()]
+    if flag("omits the learners"):
+        now.run.assume(not_(learners.nodes.is_filled()))
+    else:
+        given.append(learners.as_any_iterable())
     refusals = ProposalRefused, UsageError
-    now.run.show("named", lambda: f"voters {voters}, learners {learners}")
-    given = [any_iterable("voters", voters)]
-    if learners or not flag("omits the learners"):
-        given.append(any_iterable("learners", learners))
     index = resolve(judge.call(w.node.change_members, *given, may_raise=refusals))
-    if not isinstance(index, Refused):
-        are_valid = all_of(*[all_of(n > 0, n < LIMIT) for n in named])
-        now.run.claim("`change_members` refuses an invalid id.", are_valid)
-        is_right = all_of(index == before + 1, w.node.log.last_index == index)
-        now.run.claim("`change_members` returns the index of its entry.", is_right)
-
-
-def _any_named_id(ids: tuple[int, ...]) -> int:
-    invalid = now.run.new("invalid id", int)
-    now.run.define(any_of(invalid <= 0, invalid >= LIMIT))
-    return ite(flag("names an invalid id"), invalid, Among(ids).any("named node"))
+    if isinstance(index, Refused):
+        return
+    are_valid = map(implies, map(any_of, *judge.goal), map(is_valid, ids))
+    now.run.claim("`change_members` refuses an invalid id.", all_of(*are_valid))
+    now.run.claim("Fixed members never change.", w.node.config.dynamic_members)
+    is_right = all_of(index == before + 1, w.node.log.last_index == index)
+    now.run.claim("`change_members` returns the index of its entry.", is_right)
 
 
 def ready(w: World, judge: JudgeOfMembers) -> None:
@@ -88,7 +87,7 @@ def ready(w: World, judge: JudgeOfMembers) -> None:
         judge.finish()
 
     if now.is_symbolic and to_replicate:
-        node.followers = resolve(node.followers)
+        cast("Cluster", judge.scene.voters).has_a_spare = True  # for the successor of a leader
         now.path.after_if = Restart(cast("MethodType", node.ready), has_changed, finish)
     writes.ready(w, judge, ChangingAndSending)
 
@@ -121,8 +120,8 @@ def _questions(w: World, judge: JudgeOfMembers) -> None:
     is_right = encoding.agree(members, spec_of(w).members_at(w.mine.log.last))
     now.run.claim("`members` is the latest configuration in the log.", is_right)
     groups = encoding.groups(members)
-    has_them = are_equal([flags_of(encoding.ids, voters.nodes)], [deciding(groups)])
-    is_right = all_of(has_them, quorum == sum(groups.voters) // 2 + 1)
+    has_them = same_flags(flags_of(encoding.ids, voters.nodes), groups.deciding)
+    is_right = all_of(has_them, quorum == groups.voters.size() // 2 + 1)
     now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
     now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))
     stays = all_of(groups.nodes[0], not_(_lacks_its_removal(w)))
@@ -152,7 +151,7 @@ def latest_members(nodes: int) -> None:
 
 def one_call(make: Call, leads: bool, nodes: int) -> None:
     """One path of a call."""
-    scene = SceneWithMembers(nodes, leads)
+    scene = SceneWithMembers(nodes, leads, lowest=None if make is change_members else 1)
     w = scene.assume_invariant()
     now.run.show("state", lambda: describe(w))
     judge = JudgeOfMembers(scene)
@@ -171,8 +170,12 @@ _CONTRACTS = contracts.encoding, contracts.batches, contracts.members, contracts
 _WITHOUT_A_CALL: dict[str, Body] = {
     f.__name__: f for f in (*_CONTRACTS, configurations, latest_members, start)
 }
+DEFAULT_IDS = 3
+"""For `--members` without `--nodes`."""
+_ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
+"""A Config may list fewer voters than a path watches. Only given ids show that a no is right."""
 SUFFIX = ", with changes"
-"""It ends the name of each obligation that fixed members do not have."""
+"""For a given number of ids, it tells an obligation from that for fixed members."""
 
 
 def _bodies(kind: str) -> dict[str, Body]:
@@ -190,16 +193,22 @@ def _bodies(kind: str) -> dict[str, Body]:
 def subject(nodes: int) -> Subject:
     """The proof of `impl/raft` with changes of members among so many ids."""
     ids = nodes or DEFAULT_IDS
-    return replace(obligations.subject(ids, SCOPE, _bodies), changing_ids=ids)
+    return replace(obligations.subject_for(ids, SCOPE, _bodies), has_changes=True)
 
 
 def whole() -> Subject:
-    """The proof for any number of fixed members, and then that for changes among a few ids."""
+    """The proof for any number of ids. Given numbers of them only serve to find counterexamples."""
 
     def bodies(kind: str) -> dict[str, Body]:
-        return obligations.bodies(kind) or _bodies(kind)
+        return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
 
-    both = obligations.subject(ANY_SIZE, SCOPE, bodies)
-    fixed = [each for each in both.obligations if not each.name.endswith(SUFFIX)]
-    changing = [each for each in subject(DEFAULT_IDS).obligations if each.name.endswith(SUFFIX)]
-    return replace(both, obligations=fixed + changing, changing_ids=DEFAULT_IDS)
+    found = obligations.subject_for(ANY_SIZE, SCOPE, bodies)
+    # Fixed members give the shorter report. Changes among fewer ids are a case of three.
+    smaller = [*map(obligations.subject, SIZES), *[subject(n) for n in SIZES if n >= DEFAULT_IDS]]
+    known = {(each.name, each.nodes): each for proof in smaller for each in proof.obligations}
+
+    def with_instances(general: Obligation) -> Obligation:
+        instances = [x for x in known.values() if x.name.removesuffix(SUFFIX) == general.name]
+        return replace(general, instances=instances, also_for=_ALSO_FOR.get(general.name, ()))
+
+    return replace(found, obligations=[*map(with_instances, found.obligations)], has_changes=True)

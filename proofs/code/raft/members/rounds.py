@@ -112,4 +112,4 @@ class _ReadingAgain(Answering):
         return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
 
     def begin_round(self, position: int) -> None:
-        now.path.frame = self
+        now.path.frame = Answering(self.judge)  # for a loop over the followers within the round

@@ -11,11 +11,12 @@ from typing import Any, cast
 
 from ionian.model_check.symbolic.paths.lasts import last_where
 from ionian.model_check.symbolic.spec.state import Spec, State
-from ionian.model_check.symbolic.spec.values import Members, Universe, equal
+from ionian.model_check.symbolic.spec.values import Group, Members, Universe, equal
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero, unseen_in
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, implies, ite
-from ionian.proofs.code.raft.members.encoding import Encoding, Flags, is_marked
+from ionian.proofs.code.raft.members.encoding import Encoding, is_marked
 from ionian.proofs.code.raft.world import Log, World, term_at
 from ionian.spec.raft_family import members
 
@@ -33,7 +34,7 @@ class StateWithMembers(State):
     """Its variable `configuration` is a view of the own log."""
 
     def __init__(self, spec: Spec, encoding: Encoding) -> None:
-        ids = encoding.ids
+        ids = tuple(encoding.ids) if is_zero(unseen_in(encoding.ids)) else encoding.ids
         super().__init__(spec, Universe({"Node": ids}, strings=("Value",), ids=ids))
         self.encoding = encoding
         for name in _LEMMAS:
@@ -53,9 +54,11 @@ class StateWithMembers(State):
         """The configuration of the log up to an index."""
         return self.encoding.in_force(self.last_change(index))
 
-    def set_of(self, flags: Flags) -> Members[int]:
+    def set_of(self, group: Subset) -> Members[int]:
         """A group as a set of the spec."""
-        return Members(list(zip(flags, self.encoding.ids, strict=True)))
+        if isinstance(self.universe.ids, Cluster):
+            return Group(self.encoding.ids, group)
+        return Members(list(zip(group.flags, self.encoding.ids, strict=True)))
 
     def read(self, variable: str, keys: tuple[int, ...] = ()) -> Any:
         """The spec's configurations have no learners."""
@@ -64,7 +67,7 @@ class StateWithMembers(State):
         term, index = keys
         now.run.claim("The spec reads only the node's own log.", term == term_at(self._log, index))
         groups = self.encoding.groups(self.members_at(index))
-        return Configuration(*[self.set_of(flags) for flags in groups[:2]])
+        return Configuration(*map(self.set_of, groups[:2]))
 
     def write(self, variable: str, keys: tuple[int, ...], value: object) -> None:
         """The log must already have the configuration that a step sets."""

@@ -1,6 +1,6 @@
 """What stands for `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
 
-Real tuples of ids would give a path for each configuration, and three ids have 3,584 of them.
+Each object is the rank of a string with its groups, so lists and joins can hold it.
 """
 
 from __future__ import annotations
@@ -9,8 +9,7 @@ import inspect
 import operator
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial, reduce
-from itertools import combinations
+from functools import partial
 from types import BuiltinMethodType, FunctionType
 from typing import Any, cast
 
@@ -18,17 +17,20 @@ from ionian.impl.raft import members, removal
 from ionian.impl.raft.members import MARK, Members
 from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.shapes.ids import any_ids
+from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.choices import resolve, type_of
-from ionian.model_check.symbolic.values.groups import Group, rises
+from ionian.model_check.symbolic.values.clusters import Subset
+from ionian.model_check.symbolic.values.crowds import Crowd, ids_in
 from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
+from ionian.model_check.symbolic.values.rows import as_set
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.summaries import Summaries
-from ionian.model_check.symbolic.values.tables import elements_of, entries_of
-from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, least, not_
+from ionian.model_check.symbolic.values.tables import elements_of
+from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, not_
 from ionian.proofs.code.raft.members.encoding import (
+    ROLE,
     Encoding,
     Flags,
     Groups,
@@ -36,52 +38,13 @@ from ionian.proofs.code.raft.members.encoding import (
     is_marked,
     rest_of,
 )
-
-# --- Quorums, as formulas
-
-
-def flags_of(ids: Sequence[int], nodes: Collection[int]) -> Flags:
-    """Which of the ids are among some nodes."""
-    if not now.is_symbolic:
-        return tuple(n in nodes for n in ids)
-    cases = elements_of(nodes)
-    return tuple(any_of(*[all_of(c, _is(ids, n, x)) for c, x in cases]) for n in ids)
-
-
-def _is(ids: Sequence[int], n: int, other: int) -> bool:
-    return n is other if any(other is each for each in ids) else n == other
-
-
-def _is_majority(nodes: Flags, of: Flags) -> bool:
-    return 2 * sum(map(all_of, nodes, of)) > sum(of)
-
-
-def is_quorum(groups: Groups, nodes: Flags) -> bool:
-    """Whether they are a majority of the voters, and of the old voters if there are any."""
-    of_old = implies(any_of(*groups.old_voters), _is_majority(nodes, groups.old_voters))
-    return all_of(_is_majority(nodes, groups.voters), of_old)
-
-
-def is_veto(groups: Groups, nodes: Flags) -> bool:
-    """Whether they are a majority of the voters, or of the old voters."""
-    return any_of(_is_majority(nodes, groups.voters), _is_majority(nodes, groups.old_voters))
-
-
-def deciding(groups: Groups) -> Flags:
-    """The voters and the old voters."""
-    return tuple(map(any_of, groups.voters, groups.old_voters))
-
-
-def reached_by_quorum(groups: Groups, values: Sequence[int]) -> int:
-    """The highest number that a quorum has reached, given that of each id."""
-    found = reduce(least, values)
-    for value in values:
-        is_reached = is_quorum(groups, tuple(other >= value for other in values))
-        found = ite(all_of(is_reached, value > found), value, found)
-    return found
-
-
-# --- The objects. Each is the rank of a string with its groups, so lists and joins can hold it.
+from ionian.proofs.code.raft.members.quorums import (
+    flags_of,
+    is_quorum,
+    is_veto,
+    reached_by_quorum,
+    values_of,
+)
 
 
 def summaries() -> OfMembers:
@@ -97,8 +60,8 @@ def _groups(term: Term) -> Groups:
     return _encoding().groups(cast("bytes", term))
 
 
-def _group(flags: Flags, is_rising: bool = True) -> Group:
-    return Group(list(zip(flags, _encoding().ids, strict=True)), is_rising)
+def _group(nodes: Subset) -> tuple[int, ...]:
+    return ids_in(_encoding().ids, nodes)
 
 
 def _itself(rank: object) -> object:
@@ -147,7 +110,7 @@ def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: 
 
 
 class AnyMembers(Term):
-    """Stands for `Members` whose groups are sorted. Other methods than these run as they are."""
+    """`Members`, with the ids of a group in any order. Other methods than these run as they are."""
 
     __slots__ = ()
     stands_for = Members
@@ -159,7 +122,9 @@ class AnyMembers(Term):
         return cast("Members", terms.make(cls, _itself, data))
 
     def __getattr__(self, name: str) -> Any:
-        if name in (*Groups._fields, "nodes"):
+        if name == "nodes":
+            return _group(_encoding().union(string_in(self), len(Groups._fields)))
+        if name in Groups._fields:
             return _group(getattr(_groups(self), name))
         return own_attribute(Members, self, name)
 
@@ -184,14 +149,14 @@ class AnyVoters(Term):
         return cast("Voters", terms.make(cls, _itself, held))
 
     @property
-    def nodes(self) -> Group:
+    def nodes(self) -> tuple[int, ...]:
         """In an order that the proof does not know."""
-        return _group(deciding(_groups(self)), is_rising=False)
+        return _group(_encoding().union(string_in(self), 2))
 
     @property
     def majority(self) -> int:
         """Of the voters."""
-        return sum(_groups(self).voters) // 2 + 1
+        return _groups(self).voters.size() // 2 + 1
 
     def is_quorum(self, nodes: Collection[int]) -> bool:
         """For a set or a list."""
@@ -205,13 +170,9 @@ class AnyVoters(Term):
         """For a dict with a number for each voter."""
         ids, groups = _encoding().ids, _groups(self)
         _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
-        has_all = all_of(*map(implies, deciding(groups), flags_of(ids, reached)))
+        has_all = all_of(*map(implies, groups.deciding, flags_of(ids, reached)))
         now.run.claim("A count has a number for each voter.", has_all)
-        values = [0] * len(ids)
-        for key, (present, value) in entries_of(reached):
-            for place, n in enumerate(ids):
-                values[place] = ite(all_of(present, _is(ids, n, key)), value, values[place])
-        return reached_by_quorum(groups, values)
+        return reached_by_quorum(groups, values_of(ids, reached))
 
 
 terms.KINDS.update({AnyMembers: AnyMembers, AnyVoters: AnyVoters})
@@ -234,10 +195,22 @@ def _are_ids(nodes: Collection[int]) -> bool:
 
 
 def _supporters(nodes: Collection[int]) -> Flags:
-    ids, kind = _encoding().ids, type_of(nodes)
-    is_short = kind is list and len(nodes) <= len(ids)
-    _demand((kind is set or is_short) and _are_ids(nodes), "a set or a short list of ids")
-    return flags_of(ids, nodes)
+    _demand(type_of(nodes) in (set, list) and _are_ids(nodes), "a set or a list of ids")
+    return flags_of(_encoding().ids, nodes)
+
+
+def subset_of(ids: Sequence[int], group: tuple[int, ...]) -> Subset:
+    """The nodes in a tuple. It must not name one twice, which would then count twice."""
+    found: object = resolve(group)
+    _demand(type_of(found) is tuple, "a tuple of ids")
+    if isinstance(found, Crowd):
+        nodes = as_set(found.rows).subset()
+        count = sum(present for present, _ in found.watched_items())
+    else:
+        _demand(all_of(*[holds_item(ids, n) for n in group]), "the ids of the cluster")
+        nodes, count = Subset(flags_of(ids, group)), len(group)
+    now.run.claim("No group names a node twice.", sum(nodes.flags) == count)
+    return nodes
 
 
 def _members(
@@ -246,14 +219,12 @@ def _members(
     learners: tuple[int, ...] = (),
     next_voters: tuple[int, ...] = (),
 ) -> Members:
-    encoding, given = _encoding(), [*map(resolve, (voters, old_voters, learners, next_voters))]
-    for group in given:
-        _demand(type_of(group) is tuple and all_of(rises(group), _are_ids(group)), "sorted ids")
-    groups = Groups(*[flags_of(encoding.ids, group) for group in given])
-    first = encoding.groups(encoding.first).voters
-    if all(map(operator.is_, groups.voters, first)) and any_of(*sum(groups[1:], ())) is False:
+    encoding, given = _encoding(), (voters, old_voters, learners, next_voters)
+    groups = Groups(*[subset_of(encoding.ids, group) for group in given])
+    has_the_first = groups.voters.equals(encoding.groups(encoding.first).voters)
+    if has_the_first is True and all(group.is_filled() is False for group in groups[1:]):
         return AnyMembers.of(encoding.first)  # without a new input, so all paths share a template
-    _demand(any_of(*groups.voters), "a voter")
+    _demand(groups.voters.is_filled(), "a voter")
     return AnyMembers.of(encoding.with_groups(groups))
 
 
@@ -332,12 +303,9 @@ class OfMembers(Summaries):
         return self.encoding.plain(rank, value)
 
 
-def any_encoding(nodes: int) -> Encoding:
+def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
     """Choose the ids, the own one first, and the first members. The path gets its summaries."""
-    _, *peers = ids = any_ids("node", nodes, lowest=1)
-    for low, high in combinations(peers, 2):
-        now.run.define(low < high)
-    encoding = Encoding(ids)
+    encoding = Encoding(any_cluster(ROLE, nodes, lowest))
     if now.is_symbolic:
         now.path.summaries = OfMembers(encoding)
         now.path.search.reserved = b""

@@ -1,11 +1,9 @@
-"""The models that changes of members need have the results of CPython, for all small inputs."""
+"""The models of searches through lists have the results of CPython, for all small inputs."""
 
 from __future__ import annotations
 
-import random
-import re
 from contextlib import suppress
-from itertools import compress, permutations, product
+from itertools import product
 
 import pytest
 
@@ -17,39 +15,15 @@ from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.paths.path import Search
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.values.choices import same
-from ionian.model_check.symbolic.values.groups import Group
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
-from ionian.model_check.symbolic.values.terms import all_of, flag, implies, not_, number
+from ionian.model_check.symbolic.values.signals import PathEnd, Violation
+from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
 from tests.model_check.symbolic.programs import imported, in_cpython
 
-IDS = (5, 2, 8)
-"""As in a proof, the node's own id comes first, and need not be the lowest."""
-SUBSETS = list(product((False, True), repeat=len(IDS)))
 LISTS = [list(items) for size in range(4) for items in product(range(3), repeat=size)]
-# In a form, G is a group.
-GROUPS = ["g", "h", "(g or h)", "tuple(g)", "either(g, h)", "tuple(sorted(set(g) - set(h)))"]
-IN_ANY_ORDER = [
-    "len(G)", "not G", "5 in G", "3 not in G", "None in G", "G == ()", "(5,) != G", "sum(G)",
-    "max(G)", "min(G, default=0)", "max(G, key=lambda n: n > 2)", "digits(G)", "digits(list(G))",
-    "digits(sorted({*G, *G}))", "set(G) <= set(G)", "digits([n for n in G if n not in h])",
-    "digits(dict.fromkeys(G))", "digits({n: 0 for n in G})", "next(iter(G), 0)", "digits((*G, 1))",
-    "sum(i * n for i, n in enumerate(G))", "any(n > 5 for n in G)", "type(G) is tuple",
-    "digits(G + G)", "digits((1,) + G)",
-]  # fmt: skip
-IN_RISING_ORDER = ["G == h", "G != (2, 5)", "G == (5, 2)", "G == (5, 5)", "G[-2]", "digits(G[1:])"]
 PROGRAM = """
 from bisect import bisect_left, bisect_right
-
-def digits(ids):
-    found = 0
-    for n in ids: found = 10 * found + n
-    return found
-
-def either(g, h):
-    if 2 in h: g = h
-    return g
 
 def run(g, h):
     return {}
@@ -75,42 +49,6 @@ def compare(expression, make, cases, folder, is_exact=True):
                         is_wrong = all_of(is_exact, is_it, not_(is_right))
                         assert not path.is_possible(is_wrong), (expression, case)
     assert [case for case in cases if case not in allowed] == [], expression
-
-
-def _groups(is_rising=True):
-    cases = [[(flag(f"{n} in {name}"), n) for n in IDS] for name in "gh"]
-
-    def are(*real):
-        pairs = zip(cases, real, strict=True)
-        return all_of(*[present == (n in ids) for each, ids in pairs for present, n in each])
-
-    return [Group(cases[0], is_rising), Group(cases[1])], are
-
-
-@pytest.mark.parametrize(
-    "rounds", [pytest.param(0, marks=pytest.mark.slow), pytest.param(3, marks=pytest.mark.long)]
-)
-def test_a_sorted_group_is_a_tuple(rounds, tmp_path):
-    choose = random.Random(0).choice
-    tuples = [tuple(sorted(compress(IDS, flags))) for flags in SUBSETS]
-    cases = list(product(tuples, [(), (2, 5), (5, 8)]))
-    for form in (IN_ANY_ORDER + IN_RISING_ORDER) * (rounds or 1):
-        text = re.sub(r"\bG\b", lambda _: choose(GROUPS) if rounds else "g", form)
-        compare(text, _groups, cases, tmp_path)
-
-
-@pytest.mark.slow
-def test_a_group_of_unknown_order_allows_each_order(tmp_path):
-    cases = [(ids, (2,)) for flags in SUBSETS for ids in permutations(compress(IDS, flags))]
-    for form in IN_ANY_ORDER:
-        text = form.replace("G", "g", 1).replace("G", "h")
-        compare(text, lambda: _groups(False), cases, tmp_path, is_exact=False)
-
-
-@pytest.mark.parametrize("form", IN_RISING_ORDER)
-def test_a_group_of_unknown_order_has_no_positions(form, tmp_path):
-    with pytest.raises(Undecided, match="order"):
-        compare(form.replace("G", "g"), lambda: _groups(False), [], tmp_path)
 
 
 def _holds(items, real):

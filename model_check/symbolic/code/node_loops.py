@@ -1,0 +1,83 @@
+"""Recognizes the loops over nodes that are a comprehension or an `any` in another form."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from dataclasses import dataclass
+
+from ionian.model_check.symbolic.code.syntax import assigned, has, needs_its_frame
+
+_METHODS = {"append": "list", "add": "set"}
+_NO_PART_OF_AN_ITEM = (
+    ast.Return, ast.Break, ast.For, ast.While, ast.Try, ast.With, ast.FunctionDef, ast.Starred,
+    ast.Slice, ast.Lambda,
+)  # fmt: skip
+
+
+@dataclass(frozen=True)
+class Target:
+    """A local container that a loop fills."""
+
+    name: str
+    kind: str
+
+
+class Filling:
+    """The body of a loop whose rounds end by adding at most one item to a container."""
+
+    def __init__(self, loop: ast.For) -> None:
+        self._targets: set[Target] = set()
+        self._is_plain = not (loop.orelse or has(_NO_PART_OF_AN_ITEM, *loop.body))
+        self._is_plain &= not needs_its_frame(*loop.body)
+        self.may_skip = False
+        self.body = copy.deepcopy(loop.body) if self._is_plain else []
+        """That of a function which returns the item in a tuple, or else None."""
+        self._end_with_return(self.body, is_last=True)
+
+    @property
+    def target(self) -> Target | None:
+        """None if the loop has another form."""
+        if len(self._targets) != 1 or has(ast.Continue, *self.body):
+            return None
+        (found,) = self._targets
+        return None if found.name in _names_within(self.body) else found
+
+    def _end_with_return(self, body: list[ast.stmt], is_last: bool) -> None:
+        for statement in body:
+            if isinstance(statement, ast.If):
+                for branch in (statement.body, statement.orelse):
+                    self._end_with_return(branch, is_last and statement is body[-1])
+        match body[-1:]:
+            case [ast.Continue()]:
+                self.may_skip = True
+                body[-1] = ast.copy_location(ast.Return(None), body[-1])
+            case [ast.Expr(ast.Call(ast.Attribute(ast.Name(name), method), [item], []))] if (
+                is_last and method in _METHODS
+            ):
+                self._add(body, Target(name, _METHODS[method]), item)
+            case [ast.Assign([ast.Subscript(ast.Name(name), key)], value)] if is_last:
+                self._add(body, Target(name, "dict"), ast.Tuple([key, value], ast.Load()))
+            case [ast.If()]:
+                pass
+            case _:
+                self.may_skip |= is_last
+
+    def _add(self, body: list[ast.stmt], target: Target, item: ast.expr) -> None:
+        self._targets.add(target)
+        body[-1] = ast.copy_location(ast.Return(ast.Tuple([item], ast.Load())), body[-1])
+
+
+def after_a_match(search: ast.For) -> list[ast.stmt]:
+    """What a search does at its match, if that does not depend on the item. Else it is empty."""
+    *before, last = search.body
+    assert isinstance(last, ast.If), "a search ends with its test"
+    *found, leaving = copy.deepcopy(last.body)
+    uses_the_item = _names_within(last.body) & {*assigned(search.target, *before)}
+    if uses_the_item or isinstance(leaving, ast.Raise) or has((ast.Break, ast.Continue), *found):
+        return []
+    return found if isinstance(leaving, ast.Break) else [*found, leaving]
+
+
+def _names_within(body: list[ast.stmt]) -> set[str]:
+    return {node.id for each in body for node in ast.walk(each) if isinstance(node, ast.Name)}

@@ -1,0 +1,110 @@
+"""Finds the code that only raises an error, or only puts one into words."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator, Sequence
+
+from ionian.model_check.symbolic.code.blocks import Definition, Mark
+from ionian.model_check.symbolic.code.syntax import has
+from ionian.model_check.symbolic.code.texts import LOGGING
+from ionian.model_check.symbolic.coverage.names import Names, name_in, within
+
+_ONLY_READ = {
+    "abs", "all", "any", "bool", "countOf", "enumerate", "format", "frozenset", "getattr", "int",
+    "isinstance", "len", "list", "map", "max", "min", "range", "repr", "set", "sorted", "str",
+    "sum", "super", "tuple", "type", "zip",
+    "bit_length", "get", "hex", "items", "join", "keys", "match", "partition", "values",
+    "getLogger", *LOGGING,
+}  # fmt: skip
+"""Python's functions and methods that change nothing."""
+_JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
+_NEVER = "assert_never"
+
+
+class Errors:
+    """Reads effects off the source. A call has none if no function of that name has one."""
+
+    def __init__(self, names: Names) -> None:
+        self._names = names
+        self._is_pure: dict[Definition, bool] = {}
+
+    def found_in(self, function: Definition) -> Iterator[ast.AST]:
+        """The parts of a function that do nothing else."""
+        returns = getattr(function, "returns", None)
+        if returns and name_in(returns) == "str" and self._changes_nothing(function):
+            yield function
+        for node in within(function):
+            is_logged = isinstance(node, ast.Call) and name_in(node.func) in LOGGING
+            if (is_logged or self._is_a_check(node)) and self.has_no_effect(node):
+                yield node
+            for part in ("body", "orelse"):
+                if isinstance(body := getattr(node, part, None), list):
+                    yield from self._raising_end(body)
+
+    def _is_a_check(self, node: ast.AST) -> bool:
+        """Whether a statement without effect can only raise an error, or pass."""
+        if not isinstance(node, ast.If) or has((*_JUMPS, ast.NamedExpr), node):
+            return isinstance(node, ast.Assert)
+        branches = [[s for s in b if not isinstance(s, Mark)] for b in (node.body, node.orelse)]
+        return all(self._raises(each[-1:]) or all(map(self._is_a_check, each)) for each in branches)
+
+    def _raising_end(self, body: Sequence[ast.stmt]) -> Iterator[ast.stmt]:
+        """The last statements of a body, if they change nothing and always end in an error."""
+        if self._raises(body[-1:]):
+            for statement in reversed(body):
+                may_leave = has(_JUMPS, statement)
+                if may_leave or not self.has_no_effect(statement):
+                    return
+                yield statement
+
+    def _raises(self, last: Sequence[ast.stmt]) -> bool:
+        match last:
+            case [ast.Raise()]:
+                return True
+            case [ast.If(body=body, orelse=otherwise)]:
+                return self._raises(body[-1:]) and self._raises(otherwise[-1:])
+            case [ast.Expr(ast.Call(called))]:
+                found = self._names.definitions_of(called)
+                return all(map(_never_returns, found)) if found else name_in(called) == _NEVER
+        return False
+
+    def has_no_effect(self, part: ast.AST, is_constructor: bool = False) -> bool:
+        """Whether some code changes only local names, or the object that it constructs."""
+        nodes = list(within(part))
+        raised = [node.exc for node in nodes if isinstance(node, ast.Raise)]
+        for node in nodes:
+            match node:
+                case ast.Attribute(ast.Name("self")) | ast.Call(ast.Attribute(_, "__init__")) if (
+                    is_constructor
+                ):
+                    continue
+                case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
+                    return False
+                case ast.AugAssign() | ast.Global() | ast.Nonlocal() | ast.With():
+                    return False
+                case ast.Call() if not self._is_pure_call(node, node in raised):
+                    return False
+        return True
+
+    def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
+        name, definitions = name_in(call.func), self._names.definitions_of(call.func)
+        is_an_error = is_raised and name.lstrip("_")[:1].isupper()
+        if not definitions and name not in (*_ONLY_READ, _NEVER) and not is_an_error:
+            return False
+        passed = [each.value for each in call.keywords if each.arg == "key"]
+        passed += call.args[:1] if name == "map" else []
+        are_pure = all(self._is_pure_call(ast.Call(each, [], []), False) for each in passed)
+        return are_pure and all(map(self._changes_nothing, definitions))
+
+    def _changes_nothing(self, function: Definition) -> bool:
+        if function not in self._is_pure:
+            self._is_pure[function] = False  # for a recursive call
+            is_constructor = getattr(function, "name", "") == "__init__"
+            self._is_pure[function] = self.has_no_effect(function, is_constructor)
+        return self._is_pure[function]
+
+
+def _never_returns(function: Definition) -> bool:
+    ends_so = isinstance(function, ast.FunctionDef) and isinstance(function.body[-1], ast.Raise)
+    return ends_so and not has((ast.Return, ast.Yield), function)

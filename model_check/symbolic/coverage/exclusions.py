@@ -1,0 +1,177 @@
+"""Assigns each block that no path reaches to an exclusion, if it belongs to one."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+
+from ionian.model_check.symbolic.code.blocks import Block, Kind, Mark, Marked, Piece, mark_of
+from ionian.model_check.symbolic.coverage.errors import Errors
+from ionian.model_check.symbolic.coverage.names import Names, module_of, path_of, within
+from ionian.model_check.symbolic.coverage.switches import Switch
+
+
+@dataclass(frozen=True)
+class Guard:
+    """One `if` with an *empty branch*: an omitted `else`, `return`, or `return False`.
+
+    Either field finds it, so a refactor may rename the function or rewrite the condition.
+    """
+
+    function: str
+    condition: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class Excluded:
+    """The code of an exclusion. It includes each function that only such code uses.
+
+    Functions are named as `module:Class.method`, with spaces between, and with `*` for any string.
+    """
+
+    off: Mapping[str, object] = field(default_factory=dict)
+    """The fields and parameters that switch a feature on, with their values while it is off."""
+    functions: str = ""
+    """Whole functions, as long as no path enters them and no other code uses them."""
+    checks: str = ""
+    """The functions in which an empty branch, or an operand without effect, may stay unreached."""
+    guard: Guard | None = None
+    errors: bool = False
+    """Whether it has all code that only raises or describes an error."""
+    imports: bool = False
+    """Whether it has the functions that only an import calls."""
+
+
+@dataclass(frozen=True)
+class Unreached:
+    """A block that no path reaches."""
+
+    function: Marked
+    piece: Piece
+    exclusion: str
+    """Empty if it belongs to none."""
+
+
+def unreached_in(
+    names: Names, reached: Collection[Block], exclusions: Mapping[str, Excluded]
+) -> list[Unreached]:
+    """All such blocks."""
+    owners = _Owners(names, exclusions)
+    entered = {block.function for block in reached}
+    owners.add_functions([each for each in names.functions if each.name not in entered])
+    owners.add_guards(reached)
+    return [
+        Unreached(function, piece, owners.of(piece.nodes))
+        for function in names.functions
+        for block, piece in function.pieces.items()
+        if block not in reached
+    ]
+
+
+def _matches(function: Marked, patterns: str) -> bool:
+    module = module_of(function).rpartition(".")[2]
+    name = f"{module}:{'.'.join(path_of(function))}"
+    return any(fnmatchcase(name, pattern) for pattern in patterns.split())
+
+
+def _empty_branches(function: Marked) -> Iterator[tuple[Block, ast.AST]]:
+    for block, piece in function.pieces.items():
+        match piece.nodes:
+            case [Mark() | ast.Return(None | ast.Constant(None | False)) as node]:
+                yield block, node
+
+
+def _condition_of(branch: ast.AST, function: Marked) -> str:
+    for node in within(function.tree):
+        if isinstance(node, ast.If) and branch in (mark_of(node), *node.body):
+            return ast.unparse(node.test)
+    return ""
+
+
+def _ends_of_case_distinctions(function: Marked) -> Iterator[ast.AST]:
+    """The omitted `else` after an `elif` that tests the same value as the branch before it."""
+    for node in within(function.tree):
+        match node:
+            case ast.If(first, _, [Mark(), ast.If(second) as last]):
+                if (mark := mark_of(last)) and _tested_in(first) == _tested_in(second):
+                    yield mark
+
+
+def _tested_in(test: ast.expr) -> str:
+    match test:
+        case ast.Compare(value) | ast.Call(ast.Name("isinstance"), [value, _]):
+            return ast.dump(value)
+    return ast.dump(test)
+
+
+class _Owners:
+    """The exclusion of each node that has one."""
+
+    def __init__(self, names: Names, exclusions: Mapping[str, Excluded]) -> None:
+        self._names = names
+        self._exclusions = exclusions
+        self._owners: dict[ast.AST, str] = {}
+        for words, excluded in exclusions.items():
+            self._add(words, self._parts_of(excluded))
+
+    def of(self, nodes: Collection[ast.AST]) -> str:
+        """Empty unless there is a node, and each one has an exclusion."""
+        return min([self._owners.get(node, "") for node in nodes], default="")
+
+    def _add(self, words: str, parts: Iterable[ast.AST]) -> None:
+        for node in within(*parts):
+            self._owners.setdefault(node, words)
+
+    def _parts_of(self, excluded: Excluded) -> Iterator[ast.AST]:
+        switch, errors = Switch(excluded.off, self._names), Errors(self._names)
+        for function in self._names.functions:
+            if excluded.off:
+                yield from switch.found_in(function.tree)
+            if excluded.errors:
+                yield from errors.found_in(function.tree)
+                yield from _ends_of_case_distinctions(function)
+            if _matches(function, excluded.checks):
+                yield from [node for _, node in _empty_branches(function)]
+                operands = [
+                    p.nodes[0] for p in function.pieces.values() if p.kind is Kind.EXPRESSION
+                ]
+                yield from filter(errors.has_no_effect, operands)
+        for node in self._names.at_import if excluded.imports else ():
+            yield from [node.func] if isinstance(node, ast.Call) else ()
+            yield from getattr(node, "decorator_list", ())
+
+    def add_guards(self, reached: Collection[Block]) -> None:
+        """Each one covers a single block. So a second one in the same function is not excluded."""
+        found = [
+            (function, node)
+            for function in self._names.functions
+            for block, node in _empty_branches(function)
+            if block not in reached and node not in self._owners
+        ]
+        for words, excluded in self._exclusions.items():
+            if guard := excluded.guard:
+                alike = [n for f, n in found if _condition_of(n, f) == guard.condition]
+                there = [n for f, n in found if _matches(f, guard.function)]
+                self._add(words, ([n for n in alike if n in there] + there + alike)[:1])
+
+    def add_functions(self, unentered: list[Marked]) -> None:
+        """One function may be the only user of another, so this repeats until none is new."""
+        waiting = unentered
+        while found := {f.tree: words for f in waiting if (words := self._of_function(f))}:
+            for tree, words in found.items():
+                self._add(words, [tree])
+            waiting = [each for each in waiting if each.tree not in found]
+
+    def _of_function(self, function: Marked) -> str:
+        """A method also needs an object, so it cannot run unless its class is used."""
+        *owner, name = path_of(function)
+        named = [w for w, each in self._exclusions.items() if _matches(function, each.functions)]
+        for each in [*owner[:1], name] if named or name == "__init__" else [name]:
+            uses = self._names.uses_of(each, function)
+            if named and (not uses or self.of(uses)):
+                return named[0]
+            if self.of(uses):
+                return self.of(uses)
+        return ""

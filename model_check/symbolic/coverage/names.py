@@ -1,0 +1,88 @@
+"""Where the code defines and uses each name. An attribute may mean any function of its name."""
+
+from __future__ import annotations
+
+import ast
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+
+from ionian.model_check.symbolic.code.blocks import Definition, Marked, mark_of
+
+
+def name_in(node: ast.AST) -> str:
+    """`x` for `x` and `a.x`; `x=` if it is assigned. Empty for any other node."""
+    if not isinstance(node, ast.Name | ast.Attribute):
+        return ""
+    name = node.id if isinstance(node, ast.Name) else node.attr
+    return name if isinstance(node.ctx, ast.Load) else f"{name}="
+
+
+def module_of(function: Marked) -> str:
+    """The full name of its module."""
+    return function.name.partition(":")[0]
+
+
+def path_of(function: Marked) -> list[str]:
+    """Its class, if it has one, and its name. That of a setter ends in `=`."""
+    is_setter = "setter" in map(name_in, getattr(function.tree, "decorator_list", ()))
+    return (function.name.partition(":")[2].rstrip("'") + "=" * is_setter).split(".")
+
+
+def within(*nodes: ast.AST, enters_functions: bool = True) -> Iterator[ast.AST]:
+    """These nodes, and all their parts and marks, without annotations."""
+    waiting = list(nodes)
+    while waiting:
+        node = waiting.pop()
+        yield node
+        skipped = [getattr(node, part, None) for part in ("annotation", "returns")]
+        if isinstance(node, Definition) and not enters_functions:
+            skipped += node.body if isinstance(node.body, list) else [node.body]
+        parts = [*ast.iter_child_nodes(node), mark_of(node)]
+        waiting += [part for part in parts if part is not None and part not in skipped]
+
+
+class Names:
+    """Those of some functions, and of the modules that define them."""
+
+    def __init__(self, functions: Sequence[Marked]) -> None:
+        self.functions = functions
+        self.at_import: list[ast.AST] = []
+        """The nodes outside of all functions."""
+        self._definitions: dict[str, list[Marked]] = defaultdict(list)
+        self._uses: dict[str, list[ast.AST]] = defaultdict(list)
+        self._modules: dict[ast.AST, str] = {}
+        self._by_name = {function.name: function for function in functions}
+        for function in functions:
+            *owner, name = path_of(function)
+            is_constructor = owner and name in ("__init__", "__post_init__", "__new__")
+            self._definitions[owner[-1] if is_constructor else name].append(function)
+            self._note(within(function.tree), module_of(function))
+        for file, module in {function.file: module_of(function) for function in functions}.items():
+            nodes = list(within(ast.parse(Path(file).read_bytes()), enters_functions=False))
+            self.at_import += nodes
+            self._note(nodes, module)
+
+    def _note(self, nodes: Iterable[ast.AST], module: str) -> None:
+        for node in filter(name_in, nodes):
+            self._uses[name_in(node)].append(node)
+            if isinstance(node, ast.Name):
+                self._modules[node] = module
+
+    def _in_its_own_module(self, node: ast.AST) -> Marked | None:
+        return self._by_name.get(f"{self._modules.get(node)}:{name_in(node)}")
+
+    def definitions_of(self, node: ast.AST) -> list[Definition]:
+        """The functions that a name may mean. That of a class means its constructors."""
+        own = self._in_its_own_module(node)
+        return [each.tree for each in ([own] if own else self._definitions[name_in(node)])]
+
+    def uses_of(self, name: str, function: Marked) -> list[ast.AST]:
+        """The nodes with a name that may lead to a function, except for those within it."""
+        inner = set(within(function.tree))
+        found = [node for node in self._uses[name] if node not in inner]
+        return [node for node in found if (self._in_its_own_module(node) or function) is function]
+
+    def assignments_to(self, field: str) -> list[ast.AST]:
+        """The targets with this name."""
+        return [node for node in self._uses[f"{field}="] if isinstance(node, ast.Attribute)]

@@ -1,0 +1,168 @@
+"""Finds the code that cannot run while a feature is off, by propagating its constants.
+
+That no path reaches a line does not show that the line belongs to a feature. It does only if the
+feature's switch alone keeps Python away from it, whatever all other values are.
+"""
+
+from __future__ import annotations
+
+import ast
+import operator
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from enum import Enum
+from typing import Any
+
+from ionian.model_check.symbolic.code.blocks import EXITS, Definition, mark_of
+from ionian.model_check.symbolic.code.syntax import has
+from ionian.model_check.symbolic.coverage.names import Names, name_in, within
+
+
+class _Partly(Enum):
+    """What is known of a value that is no known constant."""
+
+    UNKNOWN = None
+    TRUE = True
+    FALSE = False
+
+
+_COMPARISONS: dict[type[ast.cmpop], Callable[[Any, Any], bool]] = {
+    ast.Is: operator.is_, ast.IsNot: operator.is_not, ast.Eq: operator.eq, ast.NotEq: operator.ne,
+    ast.Lt: operator.lt, ast.LtE: operator.le, ast.Gt: operator.gt, ast.GtE: operator.ge,
+}  # fmt: skip
+
+
+def _truth_of(value: object) -> bool | None:
+    return value.value if isinstance(value, _Partly) else bool(value)
+
+
+class Switch:
+    """A feature that is off. `off` has the values of the fields and parameters that say so."""
+
+    def __init__(self, off: Mapping[str, object], names: Names) -> None:
+        self.off = dict(off)
+        self._names = names
+        self._results: dict[Definition, object] = {}
+        while off and (derived := self._derived_fields()):
+            self.off |= derived
+            self._results.clear()
+
+    def _derived_fields(self) -> dict[str, object]:
+        """The further fields that only ever get one constant, because the feature is off."""
+        values: dict[ast.AST, object] = {}
+        for function in self._names.functions:
+            values |= _Function(self, function.tree).assigned_fields()
+        found = {}
+        for name in {name_in(target).rstrip("=") for target in values} - self.off.keys():
+            held = {values.get(each, _Partly.UNKNOWN) for each in self._names.assignments_to(name)}
+            if len(held) == 1 and _Partly.UNKNOWN not in held:
+                found[name] = held.pop()
+        return found
+
+    def found_in(self, function: Definition) -> list[ast.AST]:
+        """The parts of a function that run only with the feature."""
+        return list(_Function(self, function).dead_parts())
+
+    def result_of(self, name: ast.expr) -> object:
+        """What the function or property of this name returns because the feature is off."""
+        found = self._names.definitions_of(name)
+        if len(found) != 1 or self._names.assignments_to(name_in(name)):
+            return _Partly.UNKNOWN
+        (function,) = found
+        if function not in self._results:
+            self._results[function] = _Partly.UNKNOWN  # for a recursive call
+            self._results[function] = _Function(self, function).result()
+        return self._results[function]
+
+
+class _Function:
+    """A literal alone is unknown here, because `if False:` belongs to no feature."""
+
+    def __init__(self, switch: Switch, tree: Definition) -> None:
+        self._switch, self._tree = switch, tree
+        self._nodes = list(within(tree))
+        parameters = [node.arg for node in self._nodes if isinstance(node, ast.arg)]
+        stored = [name_in(node) for node in self._nodes if isinstance(node, ast.Name)]
+        kept = [name for name in parameters if name in switch.off and f"{name}=" not in stored]
+        self._locals = {name: switch.off[name] for name in kept}
+        for target, value in sorted(self._assignments(), key=lambda pair: pair[0].lineno):
+            is_local = isinstance(target, ast.Name) and target.id not in parameters
+            if is_local and stored.count(name_in(target)) == 1:
+                self._locals[name_in(target).rstrip("=")] = self._value(value)
+
+    def _assignments(self) -> Iterator[tuple[ast.expr, ast.expr]]:
+        for node in self._nodes:
+            match node:
+                case ast.Assign([ast.Tuple(targets)], ast.Tuple(values)):
+                    if not has(ast.Starred, node):
+                        yield from zip(targets, values, strict=False)
+                case (
+                    ast.Assign([target], value)
+                    | ast.NamedExpr(target, value)
+                    | ast.AnnAssign(target, _, ast.expr() as value)
+                ):
+                    yield target, value
+
+    def assigned_fields(self) -> dict[ast.AST, object]:
+        return {t: self._value(x) for t, x in self._assignments() if isinstance(t, ast.Attribute)}
+
+    def dead_parts(self) -> Iterator[ast.AST]:
+        for node in self._nodes:
+            if isinstance(node, ast.BoolOp):
+                truths, decisive = list(map(self._truth, node.values)), isinstance(node.op, ast.Or)
+                yield from node.values[truths.index(decisive) + 1 :] if decisive in truths else ()
+            elif isinstance(node, ast.If | ast.IfExp) and self._truth(node.test) is not None:
+                skipped = (node.orelse or mark_of(node)) if self._truth(node.test) else node.body
+                yield from [skipped] if isinstance(skipped, ast.AST) else skipped or ()
+            for part in ("body", "orelse"):
+                if isinstance(body := getattr(node, part, None), list):
+                    yield from self._after_an_exit(body)
+
+    def _after_an_exit(self, body: Sequence[ast.stmt]) -> Sequence[ast.stmt]:
+        for place, each in enumerate(body, 1):
+            if isinstance(each, ast.If) and self._truth(each.test) is not None:
+                taken = each.body if self._truth(each.test) else each.orelse
+                if taken and isinstance(taken[-1], EXITS):
+                    return body[place:]
+        return ()
+
+    def result(self) -> object:
+        if isinstance(self._tree, ast.Lambda) or not isinstance(self._tree.body[-1], ast.Return):
+            return _Partly.UNKNOWN
+        dead = set(within(*self.dead_parts()))
+        returns = [node for node in self._nodes if isinstance(node, ast.Return)]
+        read = self._value if dead.isdisjoint(returns) else self._value_or_literal
+        values = {read(node.value or ast.Constant(None)) for node in returns if node not in dead}
+        return values.pop() if len(values) == 1 else _Partly.UNKNOWN
+
+    def _truth(self, node: ast.expr) -> bool | None:
+        return _truth_of(self._value(node))
+
+    def _value_or_literal(self, node: ast.expr) -> object:
+        return node.value if isinstance(node, ast.Constant) else self._value(node)
+
+    def _value(self, node: ast.expr) -> object:
+        match node:
+            case ast.Name(name):
+                return self._locals.get(name, _Partly.UNKNOWN)
+            case ast.Attribute(_, name):
+                off = self._switch.off
+                return off[name] if name in off else self._switch.result_of(node)
+            case ast.Call(called):
+                return self._switch.result_of(called)
+            case ast.IfExp(test, then, otherwise) if self._truth(test) is not None:
+                return self._value_or_literal(then if self._truth(test) else otherwise)
+            case ast.NamedExpr(_, value):
+                return self._value(value)
+            case ast.UnaryOp(ast.Not(), operand) if (truth := self._truth(operand)) is not None:
+                return not truth
+            case ast.BoolOp(junction, operands):
+                truths, decisive = set(map(self._truth, operands)), isinstance(junction, ast.Or)
+                if decisive in truths:
+                    return _Partly(decisive)
+                return _Partly(None if None in truths else not decisive)
+            case ast.Compare(left, [relation], [ast.Constant(right)]):
+                if not isinstance(known := self._value(left), _Partly):
+                    with suppress(KeyError, TypeError):
+                        return _COMPARISONS[type(relation)](known, right)
+        return _Partly.UNKNOWN

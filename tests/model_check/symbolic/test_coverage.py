@@ -1,0 +1,146 @@
+"""Code that no path reaches keeps a proof open, unless it belongs to an exclusion."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ionian.conformance.against.proof import Status, summary_of
+from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
+from ionian.model_check.symbolic.proving import campaign, prover
+from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
+from ionian.report.code_proof import CodeProofResult
+from tests.model_check.symbolic.test_verdicts import subject, tally
+
+EXCLUSIONS = {
+    "the start": Excluded(functions="*:Tally.__init__"),
+    "sharing": Excluded(off={"shared": 0}, functions="*:share_*"),
+    "errors": Excluded(errors=True),
+    "the import": Excluded(imports=True),
+    "a guard": Excluded(guard=Guard("*:Tally.clear", "self.count < -7")),
+}
+NEVER, HARM = "self.count < 0", "self.items.clear()"
+SHARE = f"def share_all(self): {HARM}"
+
+
+@pytest.fixture
+def prove(tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
+
+    def prove(add="pass", more="", clear="pass", required=("add", "clear"), fresh=False):
+        whole = replace(subject(), coverage=Coverage(frozenset(required), EXCLUSIONS, "scope.py"))
+        with tally(tmp_path, add=add, more=more, clear=clear):
+            return campaign.prove_all(lambda: whole, Settings(fresh=fresh))
+
+    return prove
+
+
+def named_lines(proof):
+    places = [gap.place.split(":") for gap in proof.gaps]
+    return [Path(file).read_text().splitlines()[int(line) - 1] for file, line in places]
+
+
+@pytest.mark.parametrize(
+    ("add", "more"),
+    [
+        (f"if {NEVER}:\n    {HARM}  # here", ""),
+        (f"if not {NEVER}:  # here\n    item += 1", ""),
+        (f"item = 1 if {NEVER} else item  # here", ""),
+        (f"{NEVER} and {HARM}  # here", ""),
+        (f"[{HARM} for _ in ()]  # here", ""),
+        (f"later = lambda: {HARM}  # here", ""),
+        (f"if {NEVER}: return  # here", ""),
+        (f"if False: {HARM}  # here", ""),
+        (f"try: item += 1\nexcept KeyError: {HARM}  # here", ""),
+        (
+            f"try:\n    fail()\n    {HARM}  # here\nexcept KeyError: pass",
+            "def fail(): raise KeyError",
+        ),
+        (f"if {NEVER}:\n    {HARM}  # here\n    raise ValueError", ""),
+        (f"if {NEVER}: raise ValueError(self.clear())  # here", ""),
+        (f"if self.shared or {NEVER}: {HARM}  # here", ""),
+        (f"if not self.shared and {NEVER}: {HARM}  # here", ""),
+        (f"shared = self.shared\nshared = {NEVER}\nif shared: {HARM}  # here", ""),
+        ("share_all(self)", f"def share_all(self):\n    if {NEVER}: {HARM}  # here"),
+        (
+            f"x = Box()\nx.on = self.shared\nx.on = {NEVER}\nif x.on: {HARM}  # here",
+            "class Box: pass",
+        ),
+        ("chosen = share_all", f"{SHARE}  # here"),
+        ("pass", "def unused(): return 1  # here"),
+    ],
+)
+def test_unreached_code_is_named(prove, add, more):
+    proof = prove(add, more)
+    assert proof.verdict == "inconclusive"
+    (line,) = named_lines(proof)
+    assert line.endswith("# here")
+
+
+@pytest.mark.parametrize(
+    ("add", "more"),
+    [
+        (f"if {NEVER}:\n    why = f'{{len(self.items)}}'\n    raise ValueError(why)", ""),
+        (f"if {NEVER}: fail(item)", "def fail(item): raise ValueError(item)"),
+        (
+            f"if {NEVER}: raise Bad(1)",
+            "class Bad(Exception):\n    def __init__(self, x): self.x = x",
+        ),
+        (f"if {NEVER} and item > 3: raise ValueError", ""),
+        (f"if {NEVER}:\n    if item > 3: raise ValueError", ""),
+        ("assert self.count >= 0 or item", ""),
+        ("if item > 0: item = 1\nelif item <= 0: item = 2", ""),
+        ("if self.shared: helper(self)", f"def helper(self): {HARM}"),
+        (f"is_on = self.shared > 0\nif item and is_on: {HARM}", ""),
+        (
+            f"if on(self): {HARM}",
+            "def on(t):\n    if not t.shared: return False\n    return t.count",
+        ),
+        ("pass", SHARE),
+        (f"x = Box()\nx.is_on = self.shared > 0\nif x.is_on: {HARM}", "class Box: pass"),
+        ("pass", "def limit(): return 3\nLIMIT = limit()"),
+        ("if self.count < -7: return", ""),
+    ],
+)
+def test_excluded_code_is_proved(prove, add, more):
+    proof = prove(add, more)
+    assert proof, str(CodeProofResult(proof))
+    assert len(proof.excluded) > 1
+
+
+def test_a_guard_excludes_one_branch(prove):
+    guard = f"if {NEVER}: return\n"
+    assert prove(clear=guard)
+    assert len(prove(clear=guard * 2).gaps) == 1
+
+
+def test_the_cache_the_report_and_a_comparison_keep_the_proof_open(prove):
+    prove(f"if {NEVER}: {HARM}")
+    proof = prove(f"if {NEVER}: {HARM}")
+    assert all(outcome.is_reused for outcome in proof.outcomes)
+    text = " ".join(str(CodeProofResult(proof)).split())
+    assert "no path reaches this statement to do: delete it" in text
+    assert text.endswith("unreached code in 1 line belongs to no exclusion")
+    assert summary_of(proof).status is Status.OPEN
+
+
+def test_a_part_of_a_proof_only_lists_unreached_lines(prove):
+    proof = prove(f"if {NEVER}: {HARM}", required=("add", "clear", "another"))
+    assert (proof.verdict, proof.excluded) == ("proved", None)
+
+
+@pytest.mark.slow
+def test_blocks_that_obligations_leave_to_each_other_are_those_of_the_plain_search(
+    prove, monkeypatch
+):
+    """Each proof has the cache of the earlier ones."""
+    sign = "def sign(x):\n    if x > 0:\n        return 1\n    return 0"
+    for clear in ("sign(1)", "sign(0)", "pass"):
+        for add in ("sign(item)", "sign(0)", "sign(1)", "pass"):
+            found = prove(add, sign, clear)
+            with monkeypatch.context() as patch:
+                patch.setattr(campaign, "prove", lambda *given: prover.prove(*given[:4]))
+                patch.setattr(campaign.Cache, "keep", lambda *_: None)
+                plain = prove(add, sign, clear, fresh=True)
+            assert named_lines(found) == named_lines(plain)
+            assert found.verdict == plain.verdict
