@@ -35,7 +35,9 @@ class UsualCommand(click.Group):
         """The command that the arguments begin with."""
         if args[0] not in self.commands:
             usual = next(iter(self.commands))
-            ctx.fail(f"`{usual}` is missing; write `{ctx.command_path} {usual} {args[0]}`")
+            options = (p for p in self.commands[usual].params if isinstance(p, click.Option))
+            needed = "".join(f" {p.opts[0]} {p.metavar or '...'}" for p in options if p.required)
+            ctx.fail(f"`{usual}` is missing; write `{ctx.command_path} {usual} {args[0]}{needed}`")
         return super().resolve_command(ctx, args)
 
 

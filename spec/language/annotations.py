@@ -345,6 +345,8 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
             return _read_record(cls)
         finally:
             _open.pop()
+    if isinstance(cls, type) and vars(cls).get("__annotations__") and not hasattr(cls, "init"):
+        _refuse(source, node, f"decorate `{cls.__name__}` with @record, and give it no base class")
     _refuse(source, node)
 
 
@@ -366,12 +368,6 @@ def _read_record(cls: type) -> RecordType:
     fields: list[tuple[str, Type]] = []
     for item in tree.body:
         if isinstance(item, ast.AnnAssign) and isinstance(item.target, ast.Name):
-            if item.value is not None:
-                source.error(
-                    item,
-                    f"the field `{item.target.id}` has a default value",
-                    "remove it, and pass every field where you create the record",
-                )
             fields.append((item.target.id, _part(source, item.annotation)))
     if not fields:
         source.error(

@@ -192,6 +192,7 @@ class Arithmetic(Binders):
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
+        argument = self.simplified(argument)
         if isinstance(argument, ast.ListComp):
             with self.env.inner():
                 binders = self.binders(argument.generators)

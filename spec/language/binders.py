@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import ast
 from dataclasses import replace
+from typing import NoReturn
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.annotations import read_type, type_of_class
 from ionian.spec.language.comparisons import Comparisons
+from ionian.spec.language.idioms.pairs import passes_of
 from ionian.spec.language.narrowing import shown
 from ionian.spec.language.ranges import range_binder
 from ionian.spec.language.tuples import tuple_of
@@ -53,6 +55,8 @@ class Binders(Comparisons):
 
     def _ListComp(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
         """A selection from a set or a sort has no order and no repetitions, so it is a set."""
+        if isinstance(expected, SeqType):
+            self.refuse_as_sequence(node)
         found = self._SetComp(node, expected)
         match found:
             case ir.SetComprehension(element=ir.Name(name=name), binders=[only]) if (
@@ -64,9 +68,17 @@ class Binders(Comparisons):
         instead = f"put it directly inside len or sum, or write {members} if a set will do"
         self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
 
-    @staticmethod
-    def generator_over(node: ast.expr) -> ast.GeneratorExp | ast.ListComp:
+    def refuse_as_sequence(self, node: ast.expr) -> NoReturn:
+        """Refuse a list whose entries come from a `for`."""
+        instead = (
+            "join lists and parts, as in [a] + s.part(2, s.last); "
+            "or keep a set of an Ordered sort, whose order min and max give"
+        )
+        self.source.error(node, f"a spec cannot build a sequence as `{ast.unparse(node)}`", instead)
+
+    def generator_over(self, node: ast.expr) -> ast.GeneratorExp | ast.ListComp:
         """The `for` inside a call. `max(s)` means `max(x for x in s)`."""
+        node = self.simplified(node)
         if isinstance(node, ast.GeneratorExp | ast.ListComp):
             return node
         each = ast.Name("each")
@@ -100,6 +112,15 @@ class Binders(Comparisons):
 
     def _targets(self, generator: ast.comprehension) -> list[ir.Binder]:
         """Bind the names between `for` and `in`."""
+        match generator.iter:
+            case ast.Call(function, [inner], []) if self._only_lists(function, inner):
+                self.replace(generator.iter, inner)
+                return self._targets(ast.comprehension(generator.target, inner, [], 0))
+            case ast.Call() as call if passes := passes_of(self, call):
+                if not isinstance(generator.target, ast.Tuple):
+                    self.source.error(generator.target, "each value needs a name", "write a, b")
+                self._bind_parts(generator.target, tuple_of(passes.values))
+                return passes.binders
         if isinstance(generator.target, ast.Tuple) and (
             pairs := self.fixed.collection(generator.iter)
         ):
@@ -115,16 +136,26 @@ class Binders(Comparisons):
         target = generator.target
         is_name = isinstance(target, ast.Name)
         name = self.env.bind(ast.unparse(target), type_) if is_name else self.env.unique("each")
-        value: ir.Expr = ir.Name(type=type_, name=name)
-        if isinstance(domain, ir.IndexDomain) and not _asks_for_indices(generator.iter):
-            assert isinstance(domain.sequence.type, (SeqType, WindowType))
-            value = ir.At(type=domain.sequence.type.of, sequence=domain.sequence, position=value)
+        value = self.visited(generator.iter, domain, ir.Name(type=type_, name=name))
+        if isinstance(value, ir.At):
             self.env.entries[name] = value
         if isinstance(domain, ir.SetDomain) and self._has_no_none(domain.set):
             self.env.known |= {value}
         if not is_name:
             self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
+
+    def _only_lists(self, function: ast.expr, given: ast.expr) -> bool:
+        """Whether a call lists the same values. No accepted `for` depends on their order."""
+        return self.called(function) in (list, tuple, sorted) and not self.fixed.find(given)
+
+    @staticmethod
+    def visited(node: ast.expr, domain: ir.Domain, bound: ir.Name) -> ir.Expr:
+        """The value of a pass. In a sequence, the bound variable is its position."""
+        if not isinstance(domain, ir.IndexDomain) or _asks_for_indices(node):
+            return bound
+        assert isinstance(domain.sequence.type, (SeqType, WindowType))
+        return ir.At(type=domain.sequence.type.of, sequence=domain.sequence, position=bound)
 
     def _has_no_none(self, members: ir.Expr) -> bool:
         if isinstance(members, ir.Name):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import enum
 from dataclasses import replace
 
 from ionian.spec.language import ir
@@ -109,6 +110,12 @@ class Comparisons(Names):
                 return test
             both = replace(test, operator=f"{test.operator}="), replace(test, operator="!=")
             return ir.Junction(type=BOOL, operator="and", operands=both, place=test.place)
+        if (
+            isinstance(a.type, EnumType)
+            and a.type.cls.__bases__ == (enum.IntEnum,)
+            and {"__lt__", "__le__", "__gt__", "__ge__"}.isdisjoint(vars(a.type.cls))
+        ):
+            return self.after_evaluating([a, b], _order_of_members(test.ascending, a.type))
         if a.type != INT and not is_ordered(a.type):
             found = f"values of type {a.type} have no order"
             self.source.error(node, found, self.instead_of_order(a.type))
@@ -233,7 +240,7 @@ class Comparisons(Names):
         # This is only a trial, so it must not use up names.
         taken = set(self.env.taken)
         found = self.parse(node)
-        self.env.taken &= taken
+        self.env.forget_names_except(taken)
         if isinstance(found.type, OptionType):
             return found in self.env.known
         return INT not in closure([found.type])
@@ -315,3 +322,23 @@ class Comparisons(Names):
             set=ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place),
             place=place,
         )
+
+
+def _order_of_members(test: ir.Compare, type_: EnumType) -> ir.Expr:
+    """`a < b` or `a <= b` for an IntEnum, as a list of the pairs for which it holds."""
+
+    def is_member(value: ir.Expr, index: int) -> ir.Expr:
+        member = ir.Const(type=type_, value=index)
+        return ir.Compare(type=BOOL, operator="==", left=value, right=member)
+
+    numbers = [getattr(type_.cls, name).value for name in type_.members]
+    cases = tuple(
+        ir.Junction(
+            type=BOOL, operator="and", operands=(is_member(test.left, i), is_member(test.right, j))
+        )
+        for i, low in enumerate(numbers)
+        for j, high in enumerate(numbers)
+        if low < high or (low == high and test.operator == "<=")
+    )
+    never = ir.Const(type=BOOL, value=False)
+    return ir.Junction(type=BOOL, operator="or", operands=(never, *cases), place=test.place)

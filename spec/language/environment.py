@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass, field
 
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
@@ -11,6 +13,15 @@ from ionian.spec.language.live.functions import Definition
 from ionian.spec.language.narrowing import Known
 from ionian.spec.language.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import Type
+
+
+@dataclass(frozen=True)
+class Closure:
+    """A function within a method, the local names at its definition, and its arguments' types."""
+
+    function: ast.FunctionDef | ast.Lambda
+    locals: dict[str, tuple[str, Type]]
+    types: list[Type] = field(default_factory=list)
 
 
 class Environment:
@@ -34,6 +45,7 @@ class Environment:
         self.method = method
         self.states, self.in_action, self.writable = states, in_action, writable
         self.locals: dict[str, tuple[str, Type]] = {}
+        self.closures: dict[str, Closure] = {}
         self.known: Known = frozenset()
         self.taken: set[str] = set()
         self.plain_sets: set[str] = set()
@@ -53,6 +65,8 @@ class Environment:
         """The local names that are set above the `for` around this place."""
         self.aliases: dict[str, str] = {}
         """For a set or a sequence that a local name may share, that name. Keys are source text."""
+        self.origins: dict[str, str] = {}
+        """For a local name that may share its collection with a variable, its text, if known."""
         self.refused: dict[str, SpecError] = {}
         """Expressions that a refused line would have defined or shown not to be None, as text.
 
@@ -62,12 +76,12 @@ class Environment:
     @contextmanager
     def inner(self, known: Known = frozenset()) -> Iterator[None]:
         """A part in which more is known; the locals and the knowledge that it adds end with it."""
-        saved = dict(self.locals), self.known, self.above_loop
+        saved = dict(self.locals), self.known, self.above_loop, self.closures
         self.known |= known
         try:
             yield
         finally:
-            self.locals, self.known, self.above_loop = saved
+            self.locals, self.known, self.above_loop, self.closures = saved
 
     def within(self, method: Definition) -> Environment:
         """The names for the body of a method that takes the place of its call."""
@@ -89,6 +103,14 @@ class Environment:
         value = rebuilt(whole, lambda part: ir.Name(type=part.type, name=self.unique(name)))
         self.entries[whole.name] = value
         return [(part.name, part.type) for part in split(value) if isinstance(part, ir.Name)]
+
+    def forget_names_except(self, kept: set[str]) -> None:
+        """Free the unique forms that a trial has used."""
+        for name in self.taken - kept:
+            for notes in (self.entries, self.values, self.lengths):
+                notes.pop(name, None)
+        self.plain_sets &= kept
+        self.taken &= kept
 
     def unique(self, name: str) -> str:
         """A form of a name that nothing else in the definition has."""

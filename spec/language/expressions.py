@@ -14,8 +14,11 @@ from ionian.spec.language.choices import enabled
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.extrema import Extrema
 from ionian.spec.language.fixed_constants import NAMED_ELEMENTS
+from ionian.spec.language.idioms.calls import with_defaults
+from ionian.spec.language.idioms.templates import names_in
+from ionian.spec.language.live.functions import unwrapped
 from ionian.spec.language.operators import SET_METHODS
-from ionian.spec.language.source import count
+from ionian.spec.language.source import class_text, count
 from ionian.spec.language.syntax import Parsed
 from ionian.spec.language.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import (
@@ -46,7 +49,7 @@ class ExpressionParser(Extrema):
     def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         if self.source.value_of(node.func) is dataclasses.replace:
             return self._changed_record(node)
-        if isinstance(node.func, ast.Attribute):
+        if isinstance(node.func, ast.Attribute) and not self.called(node.func):
             if node.func.attr == "filled" and self._global(node.func.value) is values.Map:
                 return self._filled_map(node, expected)
             return self._method(node, node.func)
@@ -81,23 +84,27 @@ class ExpressionParser(Extrema):
             return self._set_call(node, expected)
         if function is values.Map:
             return self._map_call(node, expected)
-        if isinstance(function, type):
+        if isinstance(function, type) and function.__module__ != "itertools":
             return self._construct(node, function)
         if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
             "ionian.spec.language"
         ):
             return self._helper(node, self.definitions.function(function), primed=False)
+        if isinstance(expected, SeqType) and self.called(node.func) in (list, sorted) and node.args:
+            self.refuse_as_sequence(node)
         self._refuse_function(node)
 
     def _refuse_function(self, node: ast.Call) -> NoReturn:
         given = ", ".join(map(ast.unparse, node.args))
-        same = f"values never change, so they need no copy: write {given}"
+        same = f"write set({given})"
         by_position = "go through the positions, which count from 1: for i in log.indices()"
         fixes = {
             "dict": "write {k: value for k in Node}",
             "list": same if given else "write []",
             "tuple": same if given else "write []",
-            "enumerate": by_position,
+            "enumerate": "positions count from 1: write for i, entry in enumerate(log, 1)",
+            "combinations": "a set has no order: write for a, b in itertools.permutations(s, 2)",
+            "isinstance": "a set holds one kind of record: write an action for each kind",
             "zip": by_position,
             "abs": "write max(a, b) - min(a, b) for a distance",
             "next": (
@@ -108,12 +115,17 @@ class ExpressionParser(Extrema):
         }
         called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
         instead = nearest_or(called, _CALLABLE, f"call a method of the protocol, or {known}")
-        self.source.error(node, f"a spec cannot call `{called}`", fixes.get(called, instead))
+        self.source.error(
+            node, f"a spec cannot call `{called}`", fixes.get(called.rpartition(".")[2], instead)
+        )
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
         members, of = self._plain_arguments(
             node, 2, "a set and its sort", "is_quorum(members, Node)"
         )
+        if names_in(of) & {*self.env.locals, *self.env.states}:
+            instead = f"write is_majority({ast.unparse(members)}, {ast.unparse(of)})"
+            self.source.error(node, f"`{ast.unparse(node)}` needs a sort, not a set", instead)
         quorums = self.definitions.quorums.domain(self.source, of)
         tested = self.parse(members, SetType(quorums.sort))
         if quorums.sort.ordered:
@@ -146,7 +158,11 @@ class ExpressionParser(Extrema):
                 return generator
             case ast.Call(args=[given], keywords=[]) if self._global(node.func) is not values.first:
                 is_of_map = self.called_on_value(given) == "values"
-                if name == "sum" or is_of_map or isinstance(given, ast.ListComp):
+                if (
+                    name == "sum"
+                    or is_of_map
+                    or isinstance(self.simplified(given), ast.ListComp | ast.GeneratorExp)
+                ):
                     return self.generator_over(given)
         inside = "value" if name == "sum" else "condition"
         instead = _FIRST if name == "first" else f"write {name}({inside} for x in some_set)"
@@ -233,7 +249,7 @@ class ExpressionParser(Extrema):
             )
         if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
-        given = node.args[0]
+        given = self.simplified(node.args[0])
         if isinstance(given, ast.GeneratorExp | ast.ListComp):
             return self._SetComp(given, expected)
         if isinstance(given, ast.List | ast.Tuple) and given.elts:
@@ -260,7 +276,10 @@ class ExpressionParser(Extrema):
         type_ = type_of_class(self.source, node, cls)
         place = self.source.place(node)
         if isinstance(type_, RecordType):
-            return self._record(node, type_)
+            text = class_text(cls)
+            fields = (line for line in text.tree.body if isinstance(line, ast.AnnAssign))
+            defaults = {ast.unparse(line.target): line.value for line in fields}
+            return self._record(with_defaults(self, node, defaults, text.source), type_)
         if isinstance(type_, EnumType):
             self.source.error(
                 node,
@@ -324,6 +343,9 @@ class ExpressionParser(Extrema):
         owner = func.value
         if isinstance(owner, ast.Name) and owner.id not in self.env.locals:
             if owner.id in self.env.states:
+                member = inspect.getattr_static(self.definitions.members.cls, func.attr, None)
+                if type(member) is staticmethod and inspect.isfunction(member.__func__):
+                    return self._helper(node, self.definitions.function(member.__func__), False)
                 helper = self.definitions.method(self.source, node, func.attr)
                 return self._helper(node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
@@ -344,6 +366,11 @@ class ExpressionParser(Extrema):
             )
             self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
         sequence = self.value(owner)
+        if type(sequence.type) is RecordType:
+            member = vars(sequence.type.cls).get(func.attr)
+            if inspect.isfunction(member):
+                helper = self.definitions.function(member, sequence.type)
+                return self._helper(node, helper, False, sequence)
         if isinstance(sequence.type, SeqType):
             return self._sequence_operation(node, func.attr, sequence, sequence.type)
         if isinstance(sequence.type, SetType) and (written := _with_operators(node, func)):
@@ -359,6 +386,24 @@ class ExpressionParser(Extrema):
         self.source.error(
             node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
         )
+
+    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
+        """The value of a `@property` of a record, or of the protocol. None for another member."""
+        type_ = record.type if record else None
+        if type_ is None and node.attr in (
+            *self.definitions.variables,
+            *self.definitions.constants,
+        ):
+            return None
+        members = self.definitions.members
+        cls = type_.cls if isinstance(type_, RecordType) else members.cls
+        member = inspect.getattr_static(cls, node.attr, None)
+        is_own = type(member) is property and member is not vars(members.base).get(node.attr)
+        if not is_own or not inspect.isfunction(function := unwrapped(member)):
+            return None
+        helper = self.definitions.function(function, type_, method=record is None)
+        primed = record is None and self.env.states[ast.unparse(node.value)]
+        return self._helper(ast.copy_location(ast.Call(node, [], []), node), helper, primed, record)
 
     def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
         """Refuse a call on channels, and say which ones there are."""
@@ -400,6 +445,11 @@ class ExpressionParser(Extrema):
                 )
             case "extend", [other]:
                 return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
+            case "index", [entry] if isinstance(node.func, ast.Attribute):
+                whole, value = ast.unparse(node.func.value), ast.unparse(entry)
+                found = f"`{ast.unparse(node)}` would count from 0, but positions count from 1"
+                least = f"min(at for at in {whole}.indices() if {whole}[at] == {value})"
+                self.source.error(node, found, f"write {least}")
             case _:
                 self.source.error(
                     node,
@@ -408,14 +458,20 @@ class ExpressionParser(Extrema):
                     "window), extend(window), indices()",
                 )
 
-    def _helper(self, node: ast.Call, helper: ir.Helper | ir.Procedure, primed: bool) -> ir.Expr:
+    def _helper(
+        self,
+        node: ast.Call,
+        helper: ir.Helper | ir.Procedure,
+        primed: bool,
+        record: ir.Expr | None = None,
+    ) -> ir.Expr:
         if isinstance(helper, ir.Procedure):
             self.source.error(
                 node,
                 f"`{helper.name}` returns no value",
                 "call it on a line of its own, in an action",
             )
-        arguments, place = self.arguments(node, helper.name), self.source.place(node)
+        arguments, place = self.arguments(node, helper.name, record), self.source.place(node)
         numbers = itertools.count()
 
         def call(body: ir.Expr) -> ir.Expr:
@@ -430,15 +486,20 @@ class ExpressionParser(Extrema):
 
         return rebuilt(helper.body, call)
 
-    def arguments(self, node: ast.Call, name: str) -> tuple[ir.Expr, ...]:
+    def arguments(
+        self, node: ast.Call, name: str, record: ir.Expr | None = None
+    ) -> tuple[ir.Expr, ...]:
         """The arguments of a helper's call, in the order of its parameters."""
-        parameters = self.definitions.signatures[name]
+        own, text = [record] if record else [], self.definitions.texts[name]
+        parameters = dict(list(self.definitions.signatures[name].items())[len(own) :])
+        defaults = dict(zip(reversed(parameters), reversed(text.tree.args.defaults), strict=False))
+        node = with_defaults(self, node, {p: defaults.get(p) for p in parameters}, text.source)
         given = dict(zip(parameters, node.args, strict=False))
         given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
         if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
             self.check_arguments(node, name, list(parameters))
         values_ = (self.kept(given[parameter], type_) for parameter, type_ in parameters.items())
-        return tuple(part for value in values_ for part in split(value))
+        return tuple(part for value in (*own, *values_) for part in split(value))
 
     def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
         """Refuse a call unless it has one argument for each parameter, by position."""

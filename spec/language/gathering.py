@@ -57,6 +57,8 @@ def gathered(
     if late[1:] or any(passes.differ_in(key) for s, passes in late for key in s.keys):
         return None
     guards = [(s, passes) for s, passes in steps if isinstance(s, ir.Require)]
+    if guards and any(ir.may_lack_value(s) for s, _ in steps if s is not guards[0][0]):
+        return None  # the order would decide whether a guard or an error ends the step
     found = [_guard(s, passes, place) for s, passes in guards]
     for s, passes in steps:
         if isinstance(s, ir.Let) and (ir.may_lack_value(s) or ir.may_leave_scope(s)):

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
+from ionian.spec.language.idioms import closures
 from ionian.spec.language.loops import loop_binders
 from ionian.spec.language.narrowing import shown
 from ionian.spec.language.source import without_docstring
@@ -45,6 +46,10 @@ class HelperBody:
                 if self.is_tested:
                     return parser.condition(value)
                 return parser.kept(value, self.expected)
+            case _ if closures.define(parser, node):
+                return self.value(rest)
+            case ast.Assert():
+                return parser.after_evaluating([parser.asserted(node)], self.value(rest))
             case _ if parser.only_sets_names(node):
                 lets = [let for let in parser.statements([node]) if isinstance(let, ir.Let)]
                 return ir.below(lets, self.value(rest))

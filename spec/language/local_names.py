@@ -21,9 +21,11 @@ from ionian.spec.language.narrowing import after
 from ionian.spec.language.plain_values import conversion_to
 from ionian.spec.language.syntax import stored_names, uses_of_list, written_out
 from ionian.spec.language.tuples import is_split, rebuilt
-from ionian.spec.language.types import INT, SeqType, SetType, Type, closure, is_undecided
+from ionian.spec.language.types import INT, MapType, SeqType, SetType, Type, closure, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
+_COPYING = ("set", "Set", "frozenset", "list", "tuple", "dict", "copy", "deepcopy")
+_NEW = ir.SetExpr | ir.SetComprehension | ir.SetOperation | ir.EmptySeq | ir.Append | ir.Part
 
 
 class Branch(ast.expr):
@@ -100,7 +102,7 @@ def _names_set_in(branch: list[ast.stmt]) -> set[str]:
 def _receives(value: ast.expr) -> bool:
     """Whether an expression takes a message out of a channel."""
     calls = (node for node in ast.walk(value) if isinstance(node, ast.Call))
-    return any(ast.unparse(call.func).endswith(".receive") for call in calls)
+    return any(ast.unparse(call.func).endswith((".receive", ".pop")) for call in calls)
 
 
 def _sets_to_nothing(node: ast.stmt) -> bool:
@@ -148,8 +150,9 @@ class LocalNames(ExpressionParser):
     def lets(self, node: ast.stmt) -> list[ir.Let]:
         """The IR of a statement that only sets names."""
         match node:
-            case ast.Assign(targets=[ast.Name(id=name)], value=ast.ListComp() as entries):
-                if lets := self._list(node, name, entries):
+            case ast.Assign(targets=[ast.Name(id=name)], value=value):
+                entries = self.simplified(value)
+                if isinstance(entries, ast.ListComp) and (lets := self._list(node, name, entries)):
                     return lets
         node = _completed(node, set(self.env.locals))
         self._refuse_shared_change(node)
@@ -159,10 +162,28 @@ class LocalNames(ExpressionParser):
         lets = [let for name, value in values.items() for let in self._let(node, name, value)]
         self.env.plain_sets |= {self.env.locals[name][0] for name in plain}
         for name, text in texts.items():
-            if any(isinstance(t, SetType | SeqType) for t in closure([values[name].type])):
-                for shared in sorted(set(_shared_by(text)) - {name}):
-                    self.env.aliases |= {shared: name, name: shared}
+            if any(
+                isinstance(t, SetType | SeqType | MapType) for t in closure([values[name].type])
+            ):
+                self._note_sharing(name, text, values[name])
         return lets
+
+    def _note_sharing(self, name: str, text: ast.expr, value: ir.Expr) -> None:
+        """Remember which other names and variables may hold the same object as a name."""
+        env = self.env
+        for shared in sorted(set(_shared_by(text)) - {name}):
+            if shared.endswith("()"):
+                variables = [
+                    f"self.{read.variable}" for read in _results(value) if isinstance(read, ir.Read)
+                ]
+                env.aliases |= dict.fromkeys(variables, name)
+                if not all(isinstance(result, _NEW) for result in _results(value)):
+                    env.origins[name] = ""
+                continue
+            env.aliases |= {shared: name, name: shared}
+            if shared.partition(".")[0] in env.states or shared in env.origins:
+                is_entry = isinstance(text, ast.Attribute | ast.Subscript)
+                env.origins[name] = ast.unparse(text) if is_entry else ""
 
     def _list(self, node: ast.stmt, name: str, entries: ast.ListComp) -> list[ir.Let]:
         """A list as the set of its entries and their number. Empty if the method needs more."""
@@ -185,10 +206,24 @@ class LocalNames(ExpressionParser):
         """Refuse `a |= b` for one of Python's own sets, if that may change another name, too."""
         for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
             name = ast.unparse(change.target)
+            self.refuse_change_of_alias(change, name)
             if name in self.env.aliases and self._changeable(change.target):
                 found = f"`{name}` and `{self.env.aliases[name]}` may be the same set"
                 self.source.error(change, found, f"write {ast.unparse(written_out(change))}")
             self.source.edits[Site.of(change)] = written_out(change)
+
+    def refuse_change_of_alias(self, change: ast.AST, name: str) -> None:
+        """Refuse a change in place of a local name, if it would also change a variable."""
+        if origin := self.env.origins.get(name):
+            instead = f"remove that name, and write {origin} wherever it stands"
+            self.source.error(change, f"`{name}` is another name for `{origin}`", instead)
+        if name in self.env.origins:
+            instead = "change the variable itself, as in self.x[n].add(a), or change a .copy()"
+            self.source.error(change, f"`{name}` may be another name for a variable", instead)
+        parameters = self.env.method.tree.args.args if self.env.method else []
+        if not isinstance(change, ast.AugAssign) and any(name == p.arg for p in parameters):
+            found = f"a change of the parameter `{name}` would not reach the caller"
+            self.source.error(change, found, "change the variable itself, as in self.x[n].add(a)")
 
     def convert(self, node: ast.expr, type_: Type) -> None:
         """A name that has another type in each branch is converted after the `if`."""
@@ -270,11 +305,29 @@ class LocalNames(ExpressionParser):
             )
 
 
+def _results(value: ir.Expr) -> list[ir.Expr]:
+    """The expressions whose values another one may return."""
+    match value:
+        case ir.Call():
+            return _results(value.helper.body)
+        case ir.LetIn():
+            own = ir.Name(type=value.value.type, name=value.name)
+            found = _results(value.body)
+            return [e for e in found if e != own] + (_results(value.value) if own in found else [])
+        case ir.Conditional():
+            return _results(value.then) + _results(value.otherwise)
+    return [value]
+
+
 def _shared_by(value: ast.expr) -> list[str]:
     """The local names and variables whose objects an expression may return without a copy."""
     match value:
         case ast.Name() | ast.Attribute():
             return [ast.unparse(value)]
+        case ast.Subscript(slice=ast.Slice()):
+            return []
+        case ast.Call(func=function) if ast.unparse(function).rpartition(".")[2] not in _COPYING:
+            return [f"{ast.unparse(function)}()"]
         case ast.Subscript(value=inner) | Branch(value=inner) | Assigned(value=inner):
             return _shared_by(inner)
         case ast.IfExp():

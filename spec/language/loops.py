@@ -21,7 +21,7 @@ from ionian.spec.language.narrowing import unless_read
 from ionian.spec.language.operators import map_form
 from ionian.spec.language.plain_values import ASCENDING
 from ionian.spec.language.syntax import stored_names, without_jumps
-from ionian.spec.language.types import BOOL, KeyType, SetType
+from ionian.spec.language.types import BOOL, KeyType, SeqType, SetType
 
 if TYPE_CHECKING:
     from ionian.spec.language.statements import BodyParser
@@ -44,6 +44,9 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
     env.above_loop = set(env.locals)
     binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
+    for name in stored_names(node.target):
+        if isinstance(parser.type_of(ast.copy_location(ast.Name(name), node)), SetType | SeqType):
+            env.origins[name] = ""
     if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
         source.edits[Site.of(node.iter)] = ASCENDING
     return binders
@@ -59,7 +62,7 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
         lets = [
             ir.Let(name=name, value=env.entries.pop(name), place=place)
             for name in names
-            if isinstance(env.entries.get(name), ir.Read)
+            if name in env.entries and name != binders[0].name and ir.reads(env.entries[name])
         ]
         # An earlier iteration may have written to any variable.
         env.known = unless_read(env.known, set(parser.definitions.variables))

@@ -50,17 +50,16 @@ class Maps(Arithmetic):
                 if isinstance(comprehension.key, ast.Tuple)
                 else [comprehension.key]
             )
-            names = [
-                self.env.locals.get(k.id, ("", None))[0] if isinstance(k, ast.Name) else ""
-                for k in keys
-            ]
+            used = [self.parse(k) if isinstance(k, ast.Name) else None for k in keys]
+        names = [key.name if isinstance(key, ir.Name) else "" for key in used]
         total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
-        if names != [b.name for b in binders] or not total:
+        if sorted(names) != sorted(b.name for b in binders) or not total:
             self.source.error(
                 node,
                 "a map needs a value for every element of its key's sort",
                 f"write {map_form(expected)}, without `if`",
             )
+        binders = tuple(sorted(binders, key=lambda binder: names.index(binder.name)))
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
         return ir.MapComprehension(type=type_, binders=binders, value=value)
 

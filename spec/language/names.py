@@ -102,9 +102,9 @@ class Names(Sequences):
     def _Attribute(self, node: ast.Attribute, expected: Type | None) -> ir.Expr:
         if isinstance(node.value, ast.Name) and node.value.id not in self.env.locals:
             if node.value.id in self.env.states:
-                return self._fixed_number(node) or self._variable(
-                    node, self.env.states[node.value.id]
-                )
+                primed = self.env.states[node.value.id]
+                known = self._fixed_number(node) or self._property(node, None)
+                return known or self._variable(node, primed)
             owner = self._global(node.value)
             if isinstance(owner, type) and issubclass(owner, enum.Enum):
                 type_ = type_of_class(self.source, node, owner)
@@ -123,6 +123,8 @@ class Names(Sequences):
         if isinstance(owner_expr.type, RecordType):
             field_type = owner_expr.type.field_type(node.attr)
             if field_type is None:
+                if computed := self._property(node, owner_expr):
+                    return computed
                 fields = [name for name, _ in owner_expr.type.fields]
                 self.source.error(
                     node,
@@ -139,6 +141,10 @@ class Names(Sequences):
             f"a value of type {owner_expr.type} has no `.{node.attr}`",
             "only records have fields; a sequence has .last, .head, .tail and .indices()",
         )
+
+    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
+        """See `expressions.py`."""
+        raise NotImplementedError
 
     @staticmethod
     def _end(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:

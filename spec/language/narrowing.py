@@ -37,8 +37,17 @@ def after(statements: Iterable[ir.Statement], known: Known) -> Known:
             case ir.Let(name=name, value=value) if value in known:
                 known |= {ir.Name(type=value.type, name=name)}
             case _:
-                known = unless_read(known, ir.written(statement))
+                known = unless_read(known, ir.written(statement)) | _stored(statement)
     return known
+
+
+def _stored(statement: ir.Statement) -> Known:
+    """The content of an Option that has just got one. It counts only where no Option will do."""
+    match statement:
+        case ir.Store(variable=name, keys=keys, value=ir.Some() as new) if not ir.reads(*keys):
+            option = ir.Read(type=new.type, variable=name, keys=keys)
+            return frozenset({ir.Unwrap(type=new.value.type, option=option)})
+    return frozenset()
 
 
 def unless_read(known: Known, variables: set[str]) -> Known:

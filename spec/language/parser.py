@@ -85,6 +85,7 @@ class Definitions:
         self.loops_over_sets: set[ir.Place] = set()
         self.signatures: dict[str, dict[str, Type]] = {}
         """The parameters of each helper as they are written, before any tuple is split."""
+        self.texts: dict[str, Definition] = {}
         self.errors: list[SpecError] = []
         """What the language refuses.
 
@@ -222,14 +223,17 @@ class Definitions:
             self._replaced[method] = self._free_name(f"{name}_of_{owner.__name__}")
         return self._helper(method, method=True)
 
-    def function(self, function: FunctionType) -> ir.Helper | ir.Procedure:
+    def function(
+        self, function: FunctionType, receiver: Type | None = None, method: bool = False
+    ) -> ir.Helper | ir.Procedure:
         """The helper that a function outside the class defines.
 
-        It gets a name that no other helper has.
+        It gets a name that no other helper has. The method of a record has a `receiver`, and a
+        `@property` of the protocol is a `method`.
         """
         if function not in self.functions:
             self.functions[function] = read_function(function, self._free_name(function.__name__))
-        return self._helper(self.functions[function], method=False)
+        return self._helper(self.functions[function], method, receiver)
 
     def helpers(self) -> dict[str, ir.Helper]:
         """The parsed methods that return a value."""
@@ -244,7 +248,9 @@ class Definitions:
             if not method.kind and self._parsed.keys().isdisjoint(method.chain())
         }
 
-    def _helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
+    def _helper(
+        self, key: Definition, method: bool, receiver: Type | None = None
+    ) -> ir.Helper | ir.Procedure:
         source, tree = key.source, key.tree
         if key in self._open:
             source.error(
@@ -255,22 +261,26 @@ class Definitions:
         if key not in self._parsed:
             self._open.append(key)
             try:
-                self._parsed[key] = self._parse_helper(key, method)
+                self._parsed[key] = self._parse_helper(key, method, receiver)
             finally:
                 self._open.pop()
         return self._parsed[key]
 
-    def _parse_helper(self, key: Definition, method: bool) -> ir.Helper | ir.Procedure:
+    def _parse_helper(
+        self, key: Definition, method: bool, receiver: Type | None = None
+    ) -> ir.Helper | ir.Procedure:
         source, tree = key.source, key.tree
         name = self._replaced.get(key, tree.name)
-        check_signature(source, tree, method)
+        check_signature(source, tree, method, has_defaults=not key.kind)
         arguments = tree.args.args
         is_procedure = isinstance(tree.returns, ast.Constant) and tree.returns.value is None
         states = {arguments[0].arg: False} if method else {}
         env = Environment(states, in_action=True, writable=is_procedure, method=key)
-        self.signatures[name] = {
+        self.texts[name] = key
+        own = {argument.arg: receiver for argument in arguments[:1] if receiver}
+        self.signatures[name] = own | {
             argument.arg: read_value_type(source, annotation_of(source, argument))
-            for argument in arguments[1 if method else 0 :]
+            for argument in arguments[1 if method or receiver else 0 :]
         }
         written = self.signatures[name].items()
         parameters = [each for parameter in written for each in env.bind_parameter(*parameter)]

@@ -27,6 +27,12 @@ def _demand_member(is_member: bool) -> bool:
     return True
 
 
+def _refuse_failure(has_failed: bool) -> None:
+    if has_failed:
+        raise Undefined("this assertion fails")
+
+
+HAS_FAILED = Conversion("__has failed__", _refuse_failure)
 IS_MEMBER = Conversion("__is member__", _demand_member)
 TUPLE = Conversion("__as tuple__", lambda parts: stored_tuple(*parts))
 ASCENDING = Conversion("__ascending__", functools.partial(sorted, key=sort_key))

@@ -20,7 +20,9 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values.functions import members_of_kind
 
 
-def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) -> None:
+def check_signature(
+    source: Source, tree: ast.FunctionDef, method: bool = True, has_defaults: bool = False
+) -> None:
     """Refuse parameters that are not plain and positional."""
     given = tree.args
     special = [
@@ -34,7 +36,7 @@ def check_signature(source: Source, tree: ast.FunctionDef, method: bool = True) 
             f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`",
             f"write {special[0].arg}: type",
         )
-    if given.defaults:
+    if given.defaults and not has_defaults:
         source.error(
             given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it"
         )

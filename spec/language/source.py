@@ -123,7 +123,7 @@ class Source:
         self.file, self.names = file, names
         self.local = local
         """The names that a function assigns. They hide those of the module in all of its body."""
-        self.edits: dict[Site, Conversion | ast.stmt] = {}
+        self.edits: dict[Site, Conversion | ast.stmt | ast.expr] = {}
         """What CPython must convert in a function (`live/conversions.py`)."""
 
     @classmethod

@@ -8,15 +8,22 @@ from contextlib import contextmanager
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
+from ionian.spec.language.edge.conditions import TRUE, defined_if
+from ionian.spec.language.environment import Closure
 from ionian.spec.language.errors import SpecError, nearest_or
 from ionian.spec.language.helper_bodies import HelperBody
+from ionian.spec.language.idioms import closures
+from ionian.spec.language.idioms.changes import as_assignment
+from ionian.spec.language.idioms.templates import expression
 from ionian.spec.language.inherited import inherited_method
+from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.live.functions import Definition, name_after_super
 from ionian.spec.language.live.marks import MARKED_HELPERS
 from ionian.spec.language.local_names import names_set_by
 from ionian.spec.language.loops import parse_loop
 from ionian.spec.language.narrowing import Known, after, shown
 from ionian.spec.language.operators import REFERENCE
+from ionian.spec.language.plain_values import HAS_FAILED
 from ionian.spec.language.results import PAIRS, side_of, variable_of
 from ionian.spec.language.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.stores import Stores
@@ -87,9 +94,16 @@ class BodyParser(Stores):
 
     def _statement(self, node: ast.stmt) -> list[ir.Statement]:
         place = self.source.place(node)
+        if meant := as_assignment(self, node):
+            self.source.edits[Site.of(node)] = meant
+            node = meant
         match node:
             case ast.Expr(value=ast.Constant(value=str())) | ast.Pass():
                 return []
+            case _ if closures.define(self, node):
+                return []
+            case ast.Assert():
+                return [ir.Require(condition=self.asserted(node), place=place)]
             case ast.Expr(value=ast.Call() as call) if name_after_super(call):
                 return self.inherited_statements(call)
             case (
@@ -121,6 +135,22 @@ class BodyParser(Stores):
                 return parse_loop(self, node)
             case _:
                 self._refuse_statement(node)
+
+    def asserted(self, node: ast.Assert) -> ir.Expr:
+        """A value that is true, or undefined if an assertion fails. So no engine can skip that."""
+        test, failed = self.condition(node.test), expression(node, "not T", T=node.test)
+        self.source.edits[Site.of(failed)] = HAS_FAILED
+        self.source.edits[Site.of(node)] = ast.copy_location(ast.Expr(failed), node)
+        self.env.known |= shown(test, True)
+        return defined_if(test, TRUE, self.source.place(node))
+
+    def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        match node.func:
+            case ast.Lambda() as function:
+                return closures.called(self, node, Closure(function, self.env.locals))
+            case ast.Name(id=name) if name in self.env.closures and name not in self.env.locals:
+                return closures.called(self, node, self.env.closures[name])
+        return super()._Call(node, expected)
 
     def _on_channels(self, call: ast.Call) -> bool:
         return (
@@ -173,9 +203,8 @@ class BodyParser(Stores):
         text = ast.unparse(node).splitlines()[0]
         instead = {
             "While": "use all(...), any(...) or first(...), or write several actions",
-            "Assert": "write a guard instead: require(condition)",
             "Try": "write a guard instead: require(condition)",
-            "Raise": "write a guard instead: require(condition)",
+            "Raise": "write assert condition for an error, or require(condition) for a guard",
             "Return": "write `return` without a value, and outside any `for`",
             "Global": "declare a variable in the class body of the protocol",
             "With": "an action is atomic: remove the `with`",
@@ -301,13 +330,12 @@ class BodyParser(Stores):
             if fixed := self.fixed.find(call.func.value):
                 self.source.error(call, f"`{fixed.name}` is fixed", "only a variable can change")
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
+            self.refuse_change_of_alias(call, owner)
             match self.value(call.func.value).type, call.func.attr:
                 case MapType(), _:
                     instead = f"write {owner}[key] = value"
                 case SetType(), _:
                     instead = f"write {owner} |= other, -= other or &= other"
-                case SeqType(), "pop":
-                    instead = f"write {owner} = {owner}{'.tail' if given == '0' else '[:-1]'}"
                 case SeqType(), "extend":
                     instead = f"write {owner} += {given}, or assign the result for a window"
                 case _:

@@ -11,6 +11,8 @@ from typing import Any, NamedTuple
 from ionian.spec.language import ir
 from ionian.spec.language.arithmetic import SET_OPERATORS
 from ionian.spec.language.edge.conditions import TRUE, defined_if
+from ionian.spec.language.idioms.changes import as_assignment
+from ionian.spec.language.idioms.templates import expression
 from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.local_names import LocalNames
 from ionian.spec.language.narrowing import after
@@ -55,6 +57,8 @@ class Stores(LocalNames):
         base, key = (
             (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
         )
+        if isinstance(base, ast.Name) and key:
+            self.refuse_change_of_alias(target, base.id)
         owned = (
             isinstance(base, ast.Attribute)
             and isinstance(base.value, ast.Name)
@@ -167,19 +171,23 @@ class Stores(LocalNames):
                 return []
         if self.fixed.find(owner) or not isinstance(self.parse(owner).type, kind):
             return []
+        if name == "update" and not isinstance(given, ast.Set | ast.SetComp):
+            given = expression(given, "set(X)", X=given)
         operand = ast.copy_location(wrapper([given]), call) if wrapper else given
         target: Any = used_as(owner, ast.Store())
         change = ast.copy_location(ast.AugAssign(target, operator, operand), node)
         instead = f"write {ast.unparse(written_out(change))}"
         if isinstance(owner, ast.Name):
+            self.refuse_change_of_alias(call, owner.id)
             if owner.id in self.env.above_loop:
                 instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
             self.source.error(
                 call, f"only a variable can change in place, not `{owner.id}`", instead
             )
-        variable = ast.unparse(owner.value if isinstance(owner, ast.Subscript) else owner)
-        if alias := self.env.aliases.get(variable):
-            self.source.error(call, f"in Python, this may also change `{alias}`", instead)
+        self.refuse_aliases(call, owner, instead)
+        if name != "remove" and (meant := as_assignment(self, change)):
+            self.source.edits[Site.of(node)] = meant
+            return [self._store(meant.targets[0], meant.value)]
         if name != "remove":
             self.source.edits[Site.of(node)] = change
             return self._augmented(change)
@@ -192,9 +200,18 @@ class Stores(LocalNames):
         )
         return [*checks, *self._augmented(change)]
 
+    def refuse_aliases(self, node: ast.AST, changed: ast.expr, instead: str) -> None:
+        """Refuse a change in place of a variable whose value also has a local name."""
+        while isinstance(changed, ast.Subscript):
+            changed = changed.value
+        if alias := self.env.aliases.get(ast.unparse(changed)):
+            self.source.error(node, f"in Python, this may also change `{alias}`", instead)
+
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)
         found = self.kept(value, type_)
+        if isinstance(value, ast.Name) and isinstance(type_, SetType | SeqType):
+            self.env.origins[value.id] = ast.unparse(target)
         if (
             isinstance(type_, MapType)
             and not keys

@@ -8,6 +8,7 @@ helper to the helper's body.
 from __future__ import annotations
 
 import ast
+import inspect
 import itertools
 import linecache
 import re
@@ -174,6 +175,8 @@ def _called(focus: Focus) -> tuple[Focus, str] | None:
             bound = evaluate(func, focus.names)
         case _:
             return None
+    if not inspect.ismethod(bound) or bound.__func__.__code__.co_argcount > len(arguments) + 1:
+        return None  # a static method, or a call that leaves a default out
     cls, code = type(bound.__self__), bound.__func__.__code__
     method = reading_of(cls).methods.get(name)
     if method and name_after_super(focus.node):

@@ -28,12 +28,15 @@ class Site(NamedTuple):
     end: tuple[int, int]
     local: str = ""
     """Of an `if`: the local name that is converted after it."""
+    made: tuple[object, ...] = ()
+    """Tells apart the nodes that a rewrite has put at one place (`idioms/templates.py`)."""
 
     @classmethod
     def of(cls, node: ast.expr | ast.stmt, local: str = "") -> Site:
         """The site of a node. One that the parser has made may have no place."""
         start = getattr(node, "lineno", 0), getattr(node, "col_offset", 0)
-        return cls(type(node), start, (node.end_lineno or 0, node.end_col_offset or 0), local)
+        end = node.end_lineno or 0, node.end_col_offset or 0
+        return cls(type(node), start, end, local, getattr(node, "made", ()))
 
 
 class Conversion(NamedTuple):
@@ -43,8 +46,10 @@ class Conversion(NamedTuple):
     function: Callable[[Any], Any]
 
 
-Edits = Mapping[Site, Conversion | ast.stmt]
+Edits = Mapping[Site, Conversion | ast.stmt | ast.expr]
 """For an expression, its conversion. For a statement, the assignment that it means."""
+REPLACED = "="
+"""As `Site.local` of an expression: the edit is the simpler expression that it means."""
 
 
 @dataclass(frozen=True)
@@ -70,20 +75,20 @@ def install(function: FunctionType, tree: ast.FunctionDef, edits: Edits) -> None
     """Make a function run with some edits, beside those that it has for other classes."""
     known = _compiled(function)
     for site, edit in edits.items():
+        _refuse_two_meanings(known, site, edit)
         if isinstance(edit, Conversion):
-            _refuse_two_types(known, site, edit)
             function.__globals__[edit.name] = edit.function
-    if edits.keys() <= known.edits.keys():
+    if edits.keys() <= known.edits.keys() and known.running is not known.written:
         return
     edits = {**known.edits, **edits}
-    function.__code__ = _code_of(converted(tree, edits), known.written)
+    function.__code__ = _code_of(converted(copy.copy(tree), edits), known.written)
     vars(function)["__converted__"] = _Compiled(known.written, function.__code__, edits)
 
 
-def _refuse_two_types(known: _Compiled, site: Site, wanted: Conversion) -> None:
-    earlier = known.edits.get(site)
-    if isinstance(earlier, Conversion) and earlier.name != wanted.name:
-        found = f"two specs share `{known.written.co_name}`, and need different types here"
+def _refuse_two_meanings(known: _Compiled, site: Site, wanted: Conversion | ast.AST) -> None:
+    both = known.edits.get(site, wanted), wanted
+    if len({edit.name if isinstance(edit, Conversion) else ast.dump(edit) for edit in both}) > 1:
+        found = f"two specs share `{known.written.co_name}`, with other types or defaults here"
         line, column = site.start
         message = f"{found}; give each spec its own copy of the method"
         raise SpecError(message, known.written.co_filename, line, column + 1)
@@ -94,7 +99,7 @@ def _code_of(tree: ast.FunctionDef, written: CodeType) -> CodeType:
     whole = ast.parse(f"def make({', '.join(written.co_freevars)}): pass")
     assert isinstance(whole.body[0], ast.FunctionDef)
     tree.name, whole.body[0].body = "__method__", [tree]
-    code = compile(whole, written.co_filename, "exec")
+    code = compile(ast.fix_missing_locations(whole), written.co_filename, "exec")
     for name in ("make", tree.name):
         code = next(c for c in code.co_consts if isinstance(c, CodeType) and c.co_name == name)
     return code.replace(co_name=written.co_name, co_qualname=written.co_qualname)
@@ -104,8 +109,18 @@ def converted(node: N, edits: Edits) -> N:
     """A part of a function with the edits that lie in it. The given tree does not change."""
     if not edits:
         return node
-    found: N = _Editor(edits).visit(copy.deepcopy(node))
+    found: N = _Editor(edits).visit(_unshared(node))
     return ast.fix_missing_locations(found)
+
+
+def _unshared(node: Any) -> Any:
+    """A copy of a tree. A part that a rewrite has used twice becomes two, each edited once."""
+    if isinstance(node, list):
+        return list(map(_unshared, node))
+    if isinstance(node, ast.AST):
+        node = copy.copy(node)
+        vars(node).update({name: _unshared(part) for name, part in ast.iter_fields(node)})
+    return node
 
 
 class _Editor(ast.NodeTransformer):
@@ -117,12 +132,17 @@ class _Editor(ast.NodeTransformer):
             return self.generic_visit(node)
         edit = self.edits.get(Site.of(node))
         if isinstance(edit, ast.stmt):
-            return self.generic_visit(copy.deepcopy(edit))
-        self.generic_visit(node)
+            return self.generic_visit(_unshared(edit))
+        if isinstance(simpler := self.edits.get(Site.of(node, REPLACED)), ast.expr):
+            node = self.visit(_unshared(simpler))
+        else:
+            node = self.generic_visit(node)
         if isinstance(node, ast.If):
             return [node, *self._after(node)]
         is_target = isinstance(getattr(node, "ctx", None), ast.Store)
-        return _call(edit, node) if edit and isinstance(node, ast.expr) and not is_target else node
+        if isinstance(edit, Conversion) and isinstance(node, ast.expr) and not is_target:
+            return _call(edit, node)
+        return node
 
     def _after(self, node: ast.If) -> list[ast.stmt]:
         """Converts the names to which the branches give values of different types."""

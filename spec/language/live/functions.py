@@ -11,6 +11,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.idioms.statements import simplified
 from ionian.spec.language.ir import Place
 from ionian.spec.language.live.conversions import converted, written_code
 from ionian.spec.language.live.marks import Mark
@@ -41,6 +42,8 @@ class Definition:
     above: Definition | None = None
     """The method that this one extends or replaces."""
     may_replace: bool = False
+    is_rewritten: bool = False
+    """Whether `tree` has simpler statements than the text (`idioms/statements.py`)."""
 
     @property
     def kind(self) -> str:
@@ -86,6 +89,13 @@ class Definition:
         return method
 
 
+def unwrapped(member: object) -> object:
+    """The function within a `@property` or a `@staticmethod`. Any other member is its own."""
+    if type(member) is property:
+        return member.fget
+    return member.__func__ if type(member) is staticmethod else member
+
+
 def name_after_super(node: ast.AST) -> str:
     """The name in a call `super().name(...)`. Empty for any other node."""
     match node:
@@ -107,17 +117,19 @@ def read_function(function: FunctionType, name: str) -> Definition:
     text = _text_of(function)
     if not text:
         raise SpecError(f"`{name}` has no source file; write it in a file, without `exec`")
-    tree = copy.copy(find_tree(code, text))
-    if tree is None:
+    written = find_tree(code, text)
+    if written is None:
         raise place.error(
             f"`{name}` runs code that is not a plain `def` at this line; "
             "write one, or import the file again if it has changed"
         )
-    tree.name = name
+    tree = copy.copy(written)
+    tree.name, tree.body = name, simplified(written)
     names = function.__globals__
     used, assigned = _names_in(tuple(tree.body))
     seen = {used_name: names.get(used_name, ABSENT) for used_name in used & names_of(code)}
-    return Definition(function, code, Source(code.co_filename, names, assigned), tree, text, seen)
+    source, differs = Source(code.co_filename, names, assigned), tree.body != written.body
+    return Definition(function, code, source, tree, text, seen, is_rewritten=differs)
 
 
 def place_of(function: FunctionType) -> Place:

@@ -14,7 +14,7 @@ from types import FunctionType
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError, is_shipped
 from ionian.spec.language.live.clashes import refuse_hiding, refuse_other_kind, shared_helpers
-from ionian.spec.language.live.functions import Definition, names_of, read_function
+from ionian.spec.language.live.functions import Definition, names_of, read_function, unwrapped
 from ionian.spec.language.live.marks import (
     KINDS,
     MARKED_HELPERS,
@@ -72,7 +72,8 @@ class Members:
         if name == "init" or mark_within(member):
             return True
         if issubclass(owner, self.base):
-            return _written(owner, name) is not None
+            tree = _written(owner, name)
+            return tree is not None and not _is_wrapped(tree)
         return _written_mark(owner, name) is not None
 
     def _used_names(self) -> set[str]:
@@ -80,7 +81,7 @@ class Members:
         waiting, used = list(self.roots), set(self.roots)
         while waiting:
             name = waiting.pop()
-            for member in (vars(owner).get(name) for owner in self.owners):
+            for member in (unwrapped(vars(owner).get(name)) for owner in self.owners):
                 if isinstance(member, FunctionType) and mark_of(member) != Mark("lane"):
                     more = names_of(member.__code__) - used
                     used |= more
@@ -117,6 +118,14 @@ class Members:
     def _enter(self, owner: type, name: str, member: object) -> None:
         if name not in self._used:
             return
+        for other in self.owners[: self.owners.index(owner)]:
+            if (
+                issubclass(other, self.base)
+                and name in vars(other)
+                and _is_wrapped(_written(other, name))
+            ):
+                found = f"`{name}` would replace a property or a static method"
+                raise place_in(owner, name, self.cls).error(f"{found}; make both plain methods")
         above = self.methods.get(name)
         mark = mark_within(member) or _written_mark(owner, name) or inherited_mark(above)
         if not isinstance(member, FunctionType):
@@ -219,6 +228,12 @@ def _written(owner: type, name: str) -> ast.FunctionDef | None:
     return None if text is None else text.methods.get(name)
 
 
+def _is_wrapped(tree: ast.FunctionDef | None) -> bool:
+    """Whether a helper is read like a function outside the class, when something uses it."""
+    decorators = tree.decorator_list if tree else []
+    return list(map(ast.unparse, decorators)) in (["property"], ["staticmethod"])
+
+
 def _written_mark(owner: type, name: str) -> Mark | None:
     """The mark in the text of a class. It also holds for a function that was assigned later."""
     tree = _written(owner, name)
@@ -279,7 +294,7 @@ def _check_body(text: ClassText) -> None:
 
 def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     """Refuse decorators that are not the language's, and more than one."""
-    if not tree.decorator_list:
+    if not tree.decorator_list or _is_wrapped(tree):
         return
     last = tree.decorator_list[-1]
     is_bare = isinstance(vars(text.cls).get(tree.name), Mark)

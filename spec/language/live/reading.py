@@ -47,7 +47,7 @@ class Reading:
     def install_conversions(self) -> None:
         """Make CPython convert plain values wherever the parser has."""
         for read in self.definitions():
-            if read.source.edits:
+            if read.source.edits or (read.is_rewritten and read.kind != "lane"):
                 install(read.function, read.tree, read.source.edits)
 
     def is_outdated(self, cls: type) -> bool:

@@ -83,8 +83,9 @@ def _compare_fields(record: RecordType, protocol: Place) -> None:
             protocol,
             f"`{record}` is not compared by its fields; decorate it with @record alone",
         )
-    for name in names:
-        if name in vars(cls) and not isinstance(vars(cls)[name], MemberDescriptorType):
+    for name, field in zip(names, dataclasses.fields(cls), strict=True):
+        member = vars(cls).get(name, field.default)
+        if member is not field.default and not isinstance(member, MemberDescriptorType):
             raise _error(
                 cls,
                 name,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 from collections.abc import Callable
 from typing import Any, ClassVar, TypeVar, cast, dataclass_transform
 
@@ -41,6 +42,11 @@ class _Record:
 @dataclass_transform(frozen_default=True)
 def record(cls: type[T]) -> type[T]:
     """Class decorator: a record of the spec language, immutable, compared by its fields."""
+    if issubclass(cls, _Record):
+        raise TypeError(
+            f"the record `{cls.__name__}` extends another record; remove its base class, repeat "
+            "the fields, and declare one set for each kind of message"
+        )
     body = {
         name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")
     }
@@ -57,6 +63,9 @@ def record(cls: type[T]) -> type[T]:
     names = [f.name for f in dataclasses.fields(made)]
     made.__values__ = eval(f"lambda record: ({''.join(f'record.{name}, ' for name in names)})")
     made.__new__ = _maker(made, names)
+    defaults = [field.default for field in reversed(dataclasses.fields(made))]
+    last = itertools.takewhile(lambda value: value is not dataclasses.MISSING, defaults)
+    made.__new__.__defaults__ = tuple(last)[::-1]
     return cast("type[T]", made)
 
 

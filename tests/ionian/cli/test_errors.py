@@ -57,7 +57,7 @@ REFUSALS = [
     ),
     (["check", "raft", "--nods", "3"], ["unknown option --nods; did you mean `--nodes`?"]),
     (["trace", "run.ndjson"], ["`validate` is missing; write `ionian trace validate run.ndjson`"]),
-    (["export", "paxos"], ["`tla` is missing; write `ionian export tla paxos`"]),
+    (["export", "paxos"], ["`tla` is missing; write `ionian export tla paxos -o DIR`"]),
     (["check", "paxos", "--without", "gravity"], ["no rule `gravity`", "keep-the-promise"]),
     (
         ["check", "raft", "--without", "c"],

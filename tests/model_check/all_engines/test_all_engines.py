@@ -27,6 +27,7 @@ from ionian.model_check.bounded.circuit import TRUE
 from ionian.model_check.prove.prover import Discharge
 from ionian.spec.language import SpecError, ir
 from ionian.spec.language.live.marks import KINDS
+from tests.spec.language.idioms import IDIOMS, spec_with
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
@@ -59,6 +60,17 @@ def test_all_engines_agree_with_plain_python(count, tmp_path):
         random_plain_python.compare(seed, tmp_path, met)
     assert {"State", "LeavesScope", "native", "formulas"} <= set(met)
     assert met["unprovable"] < count / 10
+
+
+@pytest.mark.slow
+def test_all_engines_agree_on_each_idiom(load_spec):
+    protocol, met = load_spec(spec_with(IDIOMS)).P(), Counter()
+    states = list(protocol.initial_states())
+    for state in states:
+        random_plain_python.agree_folded(protocol, state)
+    random_sums.compare_native(protocol, states[1::4], met)
+    assert met["native"]
+    assert random_plain_python.export(protocol)
 
 
 def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):

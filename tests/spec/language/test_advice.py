@@ -10,6 +10,7 @@ import pytest
 from ionian.spec.language.errors import ScopeError, SpecError
 from tests.spec.language.refusals import as_member, in_action, in_subclass, wrong_and_right
 
+IMPORTS = "import itertools\nfrom dataclasses import dataclass, replace\n"
 STEP = "def other(self, n: Node) -> None:"
 CLAIM = "@invariant\ndef good(self) -> bool: return True\n"
 MAPPING = "@refines(Abstract)\ndef abstract(self) -> Abstract: return Abstract.state_of(done=True)"
@@ -27,7 +28,7 @@ def spec(members="", above="", below="", subclass="", init="", parameters=""):
     if subclass:
         variant = in_subclass(subclass).removeprefix(as_member(""))
         text += variant.replace("(Example)", "(Example, variant=True)") + "Example = Extended\n"
-    return f"from dataclasses import dataclass, replace\n{text.partition('annotations')[2]}{below}"
+    return f"{IMPORTS}{text.partition('annotations')[2]}{below}"
 
 
 def doing(line, members="", above=""):
@@ -39,6 +40,98 @@ def with_record(decorator="@record", member=""):
 
 
 CASES = [
+    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».remove(n)")),
+    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».add(n)")),
+    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes» -= {n}")),
+    (
+        "write self.votes wherever it stands",
+        doing("«s = {n}; self.votes = s; s»self.votes».add(n)"),
+    ),
+    (
+        "write self.log wherever it stands",
+        doing("«s = self.log; s»self.log».append(Message(n, 0))"),
+    ),
+    ("write self.log wherever it stands", doing("«s = self.log; s»self.log».pop()")),
+    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».clear()")),
+    (
+        "or change a .copy()",
+        doing(
+            "s = self.mine()«».copy()»; s.add(n)", "def mine(self) -> set[Node]: return self.votes"
+        ),
+    ),
+    (
+        "change the variable itself",
+        spec(
+            f"x: dict[Node, set[Node]]\n@action\n{STEP}\n"
+            " for k, s in self.x.items(): «s»self.x[k]».add(n)",
+            init="self.x = {k: set() for k in Node}",
+        ),
+    ),
+    (
+        "would not reach the caller",
+        spec("def put(self, s: set[Node], n: Node) -> None: «s»self.votes».add(n)"),
+    ),
+    ("call .copy() where", doing("s = self.votes«».copy()»; self.votes.clear()")),
+    ("write s = s - {n}", doing("s = {n}; «s.remove(n)»s = s - {n}»")),
+    ("compute it at once", in_action("x = 0\n«for k in Node: x += x»x = sum(1 for k in Node)»")),
+    ("write is_majority({n}, self.votes)", doing("x = «is_quorum»is_majority»({n}, self.votes)")),
+    ("write set(self.log)", doing("self.sent = «self.log»set(self.log)»")),
+    ("write set(Node)", doing("x = «list»set»(Node)")),
+    (
+        "join lists and parts",
+        doing(
+            "self.log = «[m for m in self.log]»[self.log.head] + self.log.part(2, self.log.last)»"
+        ),
+    ),
+    (
+        "write min(at for at in self.log.indices() if self.log[at] == m)",
+        doing(
+            "m = self.log.head; x = «self.log.index(m)»"
+            "min(at for at in self.log.indices() if self.log[at] == m)»"
+        ),
+    ),
+    (
+        "itertools.permutations(s, 2)",
+        doing(
+            "x = all(self.linked[a, b] for a, b in itertools.«combinations»permutations»(Node, 2))"
+        ),
+    ),
+    ("each value needs a name", doing("x = all(True for «p»a, b» in zip(self.log, self.log))")),
+    (
+        "use `if` and `else`",
+        in_action("«match self.log.head:\n case Message(k, t)»if self.log»: pass"),
+    ),
+    (
+        "does not say what it returns",
+        in_action("def f(k)«» -> bool»:\n if self.flag: return True\n return False\nx = f(n)"),
+    ),
+    (
+        "write it as a method",
+        doing(
+            "«f = lambda: n; »»x = {«f()»self.f(n)» for n in Node}",
+            "def f(self, n: Node) -> Node: return n",
+        ),
+    ),
+    (
+        "with @record, and give it no base",
+        doing("x = R(n)", above="«»@record»\nclass R:\n n: Node"),
+    ),
+    (
+        "make both plain methods",
+        spec(
+            "«@property»»\ndef f(self) -> int: return 1\n"
+            + CLAIM.replace("True", "self.f«»()» > 0"),
+            subclass="«@property»»\ndef f(self) -> int: return 2",
+        ),
+    ),
+    (
+        "may depend on its order",
+        in_action(
+            "«for m in self.sent: self.log = [Message(n, self.term[n] - 1)]; "
+            "require(m.term > 0)»"
+            "require(all(m.term > 0 for m in self.sent))»"
+        ),
+    ),
     ("choose its parts as parameters", spec(parameters=", «log: Seq[Index, Node]»n: Node»")),
     (
         "so it needs a copy of `zeros`",

@@ -378,11 +378,6 @@ REFUSED = {
         "write its elements as Term(0)",
         {"type": "Num", "initial": "Num(0)"},
     ),
-    "assert": (
-        Attempt("assert self.x == 0\nself.x = self.x"),
-        "require(condition)",
-        {"act": "require(self.x == 0)\nself.x = self.x"},
-    ),
     "loop_accumulate": (
         Attempt("for k in Node:\n    self.x = self.x + 1"),
         "self.x += sum(... for k in Node)",

@@ -207,7 +207,6 @@ REFUSED = {
     ),
     "would replace the method": lock(below=f"class Lock(Lock):\n    def acquire{GRAB}  # here"),
     "belongs to no class": lock(below="@invariant  # here\ndef idle(self) -> bool: return False"),
-    "has a default value": lock(below="def has_room(taken: int = 0) -> bool: return True  # here"),
     "`__setattr__` changes": mixin("def __setattr__(self, name, value): pass  # here"),
     "uses the name `holds`": mixin("def holds(self, *arguments): return True  # here"),
     "hides the variable `has`": lock(below="Lock.has = property(print)  # here"),

@@ -105,15 +105,6 @@ MEMBERS = [
         },
     ),
     (
-        "x: Map[Node, Map[Node, Term]]\n\n@action\ndef change(self, n: Node) -> None:\n    «self.x[n][n] = Term(0)",
-        "`self.x[n]` is a map inside another one, which cannot change; give the variable two keys: Map[tuple[K, L], T]",
-        {
-            "Map[Node, Map[Node, Term]]": "Map[tuple[Node, Node], Term]",
-            "[n][n]": "[n, n]",
-            "self.flag = False": "self.flag = False; self.x = Map.filled((Node, Node), 0)",
-        },
-    ),
-    (
         "x: Set[«Set[Message]]",
         "`Set[Message]` is inside another type; write Map[tuple[Node, Term], bool], which says of each Message whether it is a member",
         {
@@ -292,11 +283,6 @@ MEMBERS = [
         "@action\n«async def other(self) -> None:\n    pass",
         "`async def other` is not allowed in a spec; an action is atomic: write `def other`",
         {"async ": ""},
-    ),
-    (
-        "@«staticmethod\ndef other(n: Node) -> bool:\n    return True",
-        "`@staticmethod` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @lane",
-        HELPER,
     ),
     (
         "«def helper(self):\n    return True",

@@ -61,11 +61,6 @@ MODULES = [
         PROTOCOL,
     ),
     (
-        "@record\nclass R:\n    «n: Node = None\n\n\nclass P(Protocol):\n    x: Set[R]\n",
-        "the field `n` has a default value; remove it, and pass every field where you create the record",
-        RECORD,
-    ),
-    (
         "@record\nclass R:\n    next: Option[«R]\n\n\nclass P(Protocol):\n    x: Set[R]\n",
         "the record `R` contains itself; use an element of a sort to refer to another record",
         RECORD,

@@ -109,11 +109,6 @@ CASES = [
         "x = {(n, self.log.last)}",
     ),
     (
-        "«self.term, x = {k: 0 for k in Node}, n",
-        "`self.term` is a whole map; assign it on a line of its own",
-        "self.term = {k: 0 for k in Node}\nx = n",
-    ),
-    (
         "x = «[m.term for m in self.sent]\ny = sum(x)",
         "a spec cannot keep a list that may repeat values; put it directly inside len or sum, or write {m.term for m in self.sent} if a set will do",
         "x = {m.term for m in self.sent}\ny = sum([m.term for m in self.sent])",
@@ -123,11 +118,6 @@ CASES = [
         "self.term = «{}",
         "`{}` is a dictionary without keys; write Map({k: value for k in Node})",
         "self.term = {k: 0 for k in Node}",
-    ),
-    (
-        "x = «self.term.get(n, 0)",
-        "a value of type Map[Node, Term] has no `.get(...)`; a map has an entry for every key: write self.term[n]",
-        "x = self.term[n]",
     ),
     (
         "x = n in «self.term",
@@ -150,11 +140,6 @@ CASES = [
         },
     ),
     (
-        "x = «list(self.log)",
-        "a spec cannot call `list`; values never change, so they need no copy: write self.log",
-        "x = self.log",
-    ),
-    (
         "x = «abs(self.term[n] - 1)",
         "a spec cannot call `abs`; write max(a, b) - min(a, b) for a distance",
         "x = max(self.term[n], 1) - min(self.term[n], 1)",
@@ -166,8 +151,8 @@ CASES = [
     ),
     (
         "for i, m in «enumerate(self.log): pass",
-        "a spec cannot call `enumerate`; go through the positions, which count from 1: for i in log.indices()",
-        "for i in self.log.indices(): pass",
+        "a spec cannot call `enumerate`; positions count from 1: write for i, entry in enumerate(log, 1)",
+        "for i, m in enumerate(self.log, 1): require(self.log[i] == m)",
     ),
     (
         "x = «max(self.sent, key=lambda m: m.term)",
@@ -201,24 +186,6 @@ CASES = [
         "`x` has type Option[Term]; a bool is needed here: write `x is not None`",
     ),
     (
-        "«self.votes.clear()",
-        "`self.votes.clear()` has no effect in an action; write self.votes |= other, -= other or &= other",
-        "self.votes &= set()",
-    ),
-    (
-        "«self.log.pop()",
-        "`self.log.pop()` has no effect in an action; write self.log = self.log[:-1]",
-    ),
-    (
-        "«self.log.pop(0)",
-        "`self.log.pop(0)` has no effect in an action; write self.log = self.log.tail",
-    ),
-    (
-        "«self.log.extend(self.log)",
-        "`self.log.extend(self.log)` has no effect in an action; write self.log += self.log, or assign the result for a window",
-        "self.log += self.log",
-    ),
-    (
         "«self.log.part(1, 1)",
         "`self.log.part(1, 1)` has no effect in an action; write self.log = self.log.part(1, 1)",
     ),
@@ -230,7 +197,6 @@ CASES = [
             "Seq.empty(Index)": "{i: None for i in Index}",
         },
     ),
-    ("x = {n}\n«x.add(n)", "only a variable can change in place, not `x`; write x = x | {n}"),
     (
         "old = self.votes\n«self.votes.add(n)",
         "in Python, this may also change `old`; write self.votes = self.votes | {n}",
@@ -252,16 +218,6 @@ CASES = [
         "«x: Node",
         "`x: Node` is not allowed in an action; give it a value, or remove the line",
         "x: Node = n",
-    ),
-    (
-        "x = 0\n«for k in self.votes:\n    x += 1",
-        "a `for` cannot change `x`, which is set above it; compute it at once: x = sum(... for k in self.votes if ...), or the same with max, any or set",
-        "x = sum(1 for k in self.votes)",
-    ),
-    (
-        "x = set()\nfor k in self.votes:\n    «x.add(k)",
-        "only a variable can change in place, not `x`; build it without the `for`: x = {... for ... if ...}",
-        "x = set(k for k in self.votes)",
     ),
     (
         "«for k in self.votes: self.leader = k",

@@ -51,13 +51,6 @@ STATEMENTS = [
         "x = Role.IDLE",
     ),
     (
-        "x = «lambda: n",
-        "`lambda: n` is not allowed in a spec; write a method of the protocol and call it",
-        {
-            "        x = lambda: n": "        x = self.same(n)\n    def same(self, n: Node) -> Node: return n"
-        },
-    ),
-    (
         "x = («y := n)",
         "`(y := n)` is not allowed in a spec; assign the name on a line of its own",
         "y = n\nx = y",
@@ -138,14 +131,9 @@ STATEMENTS = [
         "self.flag = True",
     ),
     (
-        "«assert self.flag",
-        "`assert self.flag` is not allowed in an action; write a guard instead: require(condition)",
-        "require(self.flag)",
-    ),
-    (
         "«raise ValueError",
-        "`raise ValueError` is not allowed in an action; write a guard instead: require(condition)",
-        "require(self.flag)",
+        "`raise ValueError` is not allowed in an action; write assert condition for an error, or require(condition) for a guard",
+        "assert self.flag",
     ),
     (
         "«with n: pass",
@@ -156,16 +144,6 @@ STATEMENTS = [
         "«del n",
         "`del n` is not allowed in an action; remove an element from a set with `self.x -= {a}`",
         "self.votes -= {n}",
-    ),
-    (
-        "«def f(): pass",
-        "`def f():` is not allowed in an action; write a method of the protocol",
-        {"        def f(): pass": "        self.f()\n    def f(self) -> None: pass"},
-    ),
-    (
-        "«match n:\n    case _: pass",
-        "`match n:` is not allowed in an action; use `if` and `else`",
-        "if self.flag: pass\nelse: pass",
     ),
     (
         "«self.flag",

@@ -1,0 +1,70 @@
+"""The changes in place that stand for assignments: `x[a][b] = v`, `x.clear()`, `x.pop()`."""
+
+from __future__ import annotations
+
+import ast
+from typing import TYPE_CHECKING
+
+from ionian.spec.language.idioms.templates import assignment, expression, moved, names_in
+from ionian.spec.language.syntax import used_as, written_out
+from ionian.spec.language.types import MapType, SeqType, SetType
+
+if TYPE_CHECKING:
+    from ionian.spec.language.stores import Stores
+
+
+def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
+    """The assignment that a statement means. None if it is no such change."""
+    match line:
+        case ast.AugAssign(target=ast.Subscript(ast.Subscript())):
+            return as_assignment(parser, written_out(line))
+        case ast.Assign([ast.Subscript(ast.Subscript() as owner, key)], value):
+            found = _with_entry(parser, owner, key, value)
+        case ast.Expr(ast.Call(ast.Attribute(owner, "clear" | "pop" | "extend")) as call):
+            found = _after_call(parser, call, owner, None)
+        case ast.Assign([ast.Name() as name], ast.Call(ast.Attribute(owner, "pop")) as call):
+            found = _after_call(parser, call, owner, name)
+        case _:
+            return None
+    if found is not None:
+        parser.refuse_aliases(line, owner, "call .copy() where that name gets its value")
+        ast.copy_location(found, line)
+        vars(found)["made"] = ("assignment",)
+    return found
+
+
+def _with_entry(parser: Stores, row: ast.expr, key: ast.expr, value: ast.expr) -> ast.Assign | None:
+    """A map within a map is replaced as a whole. Its old entry is read, so the key must exist."""
+    type_ = parser.type_of(row)
+    if not isinstance(type_, MapType) or type_.keys[1:]:
+        return None
+    text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
+    new = expression(value, text, M=row, K=key, L=moved(key, key, "compared"), V=value)
+    return assignment(used_as(row, ast.Store()), new)
+
+
+def _after_call(
+    parser: Stores, call: ast.Call, owner: ast.expr, result: ast.Name | None
+) -> ast.Assign | None:
+    assert isinstance(call.func, ast.Attribute)
+    if call.keywords or not isinstance(owner, ast.Attribute | ast.Subscript):
+        return None
+    if parser.fixed.find(owner) or (result and result.id in names_in(owner)):
+        return None
+    target = used_as(owner, ast.Store())
+    match parser.type_of(owner), call.func.attr, call.args:
+        case SetType(), "clear", []:
+            return assignment(target, expression(call, "set()"))
+        case SeqType(), "clear", []:
+            return assignment(target, expression(call, "[]"))
+        case SeqType(), "extend", [more] if isinstance(more, ast.List) or isinstance(
+            parser.type_of(more), SeqType
+        ):
+            return assignment(target, expression(call, "S + T", S=owner, T=more))
+        case SeqType(), "pop", [] | [ast.Constant(0)]:
+            entry, rest = ("S.head", "S.tail") if call.args else ("S[-1]", "S.part(1, S.last - 1)")
+            if result is None:
+                return assignment(target, expression(call, rest, S=owner))
+            both = ast.copy_location(ast.Tuple([result, target], ast.Store()), result)
+            return assignment(both, expression(call, f"{entry}, {rest}", S=owner))
+    return None

@@ -1,0 +1,68 @@
+"""A rewritten idiom does what its own text does to Python's dictionaries, sets and lists."""
+
+from types import FunctionType
+
+import pytest
+
+from ionian import Map, Seq, SpecError, check
+from ionian.cli.main import run
+from ionian.model_check.bounded.bmc import bmc
+from ionian.spec.language.live.conversions import written_code
+from tests.spec.language.idioms import IDIOMS, spec_with
+from tests.spec_files import load
+
+
+def plain(value):
+    if isinstance(value, Map):
+        return {key: plain(entry) for key, entry in value.items()}
+    if isinstance(value, frozenset):
+        return set(value)
+    return list(value) if isinstance(value, Seq) else value
+
+
+def variables(state):
+    return {name: plain(value) for name, value in state.items()}
+
+
+@pytest.fixture(scope="module")
+def module(tmp_path_factory):
+    return load(spec_with(IDIOMS), tmp_path_factory.mktemp("idioms"))
+
+
+def test_each_step_is_that_of_the_written_code(module):
+    protocol = module.P()
+    for state in protocol.initial_states():
+        successors = list(protocol.successors(state))
+        assert len(successors) == 2 * len(IDIOMS)
+        for step, after in successors:
+            frame = object.__new__(module.P)
+            vars(frame).update(variables(state))
+            written = FunctionType(written_code(getattr(module.P, step.action)), vars(module))
+            written(frame, **dict(step.arguments))
+            assert vars(frame) == variables(after), IDIOMS[int(step.action[1:])]
+
+
+@pytest.mark.slow
+def test_a_failed_assertion_is_an_error_in_each_engine(load_spec):
+    protocol = load_spec(spec_with(["self.t = 0\nassert n in self.some"])).P()
+    for engine in (lambda p: check(p, engine="native"), lambda p: bmc(p, 1)):
+        with pytest.raises(SpecError, match="this assertion fails"):
+            engine(protocol)
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        "self.higher(self.t) == 0",
+        "self.size > 9 / 2",
+        "Stamp(self.t).beats(Stamp(2))",
+        "all(a == b for a, b in zip(self.log, self.log[-1:]))",
+        "all(self.x.get(a) != self.x.get(b) for a, b in combinations(Node, 2))",
+        "list(self.x.values()).count(1) == 0",
+        "all(map(lambda a: a > 0, self.log))",
+    ],
+)
+def test_a_false_claim_is_explained(claim, load_spec, capsys):
+    text = spec_with(["pass"]) + f"    @invariant\n    def fine(self) -> bool: return {claim}\n"
+    assert run(["check", load_spec(text).__file__, "--engine", "interpreter"]) == 1
+    assert "false: " in capsys.readouterr().out
