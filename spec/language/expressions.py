@@ -103,9 +103,11 @@ class ExpressionParser(Extrema):
             "list": same if given else "write []",
             "tuple": same if given else "write []",
             "enumerate": "positions count from 1: write for i, entry in enumerate(log, 1)",
-            "combinations": "a set has no order: write for a, b in itertools.permutations(s, 2)",
+            "combinations": "write itertools.permutations(s, 2) for pairs, else subsets(Node)",
             "isinstance": "a set holds one kind of record: write an action for each kind",
             "zip": by_position,
+            "pairwise": by_position,
+            "reversed": by_position,
             "abs": "write max(a, b) - min(a, b) for a distance",
             "next": (
                 "to choose an element, make it a parameter of the action: "
@@ -383,6 +385,8 @@ class ExpressionParser(Extrema):
         if isinstance(sequence.type, MapType):
             key = ast.unparse(node.args[0]) if node.args else "key"
             instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
+            if func.attr in ("keys", "values", "items"):
+                instead = f"go through the keys: for k in {sequence.type.keys[0]}"
         self.source.error(
             node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
         )
@@ -445,6 +449,9 @@ class ExpressionParser(Extrema):
                 )
             case "extend", [other]:
                 return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
+            case "pop", [] | [ast.Constant(0)]:
+                instead = f"write entry = {ast.unparse(node)} on a line of its own"
+                self.source.error(node, "an expression cannot change a sequence", instead)
             case "index", [entry] if isinstance(node.func, ast.Attribute):
                 whole, value = ast.unparse(node.func.value), ast.unparse(entry)
                 found = f"`{ast.unparse(node)}` would count from 0, but positions count from 1"

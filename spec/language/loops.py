@@ -21,7 +21,7 @@ from ionian.spec.language.narrowing import unless_read
 from ionian.spec.language.operators import map_form
 from ionian.spec.language.plain_values import ASCENDING
 from ionian.spec.language.syntax import stored_names, without_jumps
-from ionian.spec.language.types import BOOL, KeyType, SeqType, SetType
+from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
 
 if TYPE_CHECKING:
     from ionian.spec.language.statements import BodyParser
@@ -123,6 +123,8 @@ def _error_of_order(
             if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
                 each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
                 instead = f"add up without a `for`: self.{item.variable} += sum(... {each})"
+            if item.keys and isinstance(item.value.type, MapType):
+                instead = "give the variable two keys: Map[tuple[K, L], T]"
             found = f"every pass of this `for` sets the same `{item.variable}`"
             return place.error(f"{found}; {instead}")
     met = order_dependent(binder.name, body)

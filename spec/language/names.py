@@ -27,6 +27,7 @@ from ionian.spec.language.types import (
     WindowType,
     content_of,
 )
+from ionian.spec.language.values import Ordered, Sort
 from ionian.spec.language.values.tuples import FIELDS
 
 
@@ -75,6 +76,9 @@ class Names(Sequences):
         if any(self._global(node) is owner for owner in self.definitions.members.owners):
             instead = "write self.name for a member, or super().name(...) for an inherited method"
             self.source.error(node, f"`{node.id}` is a class, not a state", instead)
+        if isinstance(sort := self._global(node), type) and issubclass(sort, Sort | Ordered):
+            instead = f"write set({node.id}) for all its elements"
+            self.source.error(node, f"`{node.id}` is a sort, not a value", instead)
         if node.id in self.source.local and node.id not in self.source.names:
             found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
             instead = "set it above, or in each branch of the `if`"

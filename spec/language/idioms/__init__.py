@@ -2,6 +2,6 @@
 
 - `templates.py`: builds the new syntax.
 - `statements.py`, `accumulators.py`: the rewrites that need no types, done before parsing.
-- `calls.py`, `changes.py`: those that the parser asks for, once it knows the types.
+- `calls.py`, `operands.py`, `changes.py`: those that the parser asks for, once it knows the types.
 - `pairs.py`, `closures.py`: idioms that go directly into the IR, so CPython runs them as written.
 """

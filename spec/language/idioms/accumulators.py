@@ -13,7 +13,7 @@ import ast
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ionian.spec.language.idioms.templates import assignment, expression, names_in
+from ionian.spec.language.idioms.templates import assignment, expression, names_in, union_of
 from ionian.spec.language.syntax import used_as, without_jumps
 
 Loops = list[ast.comprehension]
@@ -87,7 +87,7 @@ def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
     """All passes of a change of a local name."""
     match change:
         case ast.AugAssign(ast.Name() as name, ast.BitOr(), more):
-            members = _union_of(more, loops)
+            members = union_of(more, loops)
             union = ast.copy_location(ast.AugAssign(name, ast.BitOr(), members), change)
             return _Result(name, members, union)
         case ast.AugAssign(ast.Name() as name, ast.Add(), new) if not isinstance(new, ast.List):
@@ -111,16 +111,6 @@ def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
         return None
     whole = expression(change, text.format(name.id), G=each, L=listed)
     return _Result(name, each, assignment(name, whole))
-
-
-def _union_of(more: ast.expr, loops: Loops) -> ast.expr:
-    if isinstance(more, ast.Set) and len(more.elts) == 1:
-        return ast.copy_location(ast.SetComp(more.elts[0], loops), more)
-    # The loops are a part only so that the new name differs from theirs.
-    found = expression(more, "{each for each in S}", S=more, L=ast.SetComp(more, loops))
-    assert isinstance(found, ast.SetComp)
-    found.generators[:0] = loops
-    return found
 
 
 def _filled(change: ast.stmt, loops: Loops) -> _Result | None:

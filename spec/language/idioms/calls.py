@@ -7,6 +7,7 @@ import copy
 import itertools
 from typing import TYPE_CHECKING
 
+from ionian.spec.language.idioms.operands import without_operator
 from ionian.spec.language.idioms.templates import expression, moved, names_in
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
@@ -37,10 +38,16 @@ def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
         case ast.Call(ast.Attribute(owner, "copy" | "count" | "get" as name), _, []):
             is_helper = ast.unparse(owner).partition("(")[0] in (*parser.env.states, "super")
             return None if is_helper else _method(parser, node, owner, name)
-        case ast.Compare(left, [order], [ast.BinOp(whole, ast.Div(), ast.Constant(int(n)))]) if n:
-            product = expression(left, f"{n} * int(A)", A=left)
-            return moved(ast.Compare(product, [order], [whole]), node, "without /")
-    return None
+        case ast.Call(function, [ast.BinOp(a, ast.Sub(), b)], []) if parser.called(function) is abs:
+            return expression(node, "max(int(A) - int(B), int(B) - int(A))", A=a, B=b)
+        case (
+            ast.Call(function, [one, ast.Starred(others)], [])
+            | ast.Call(function, [ast.BinOp(ast.List([one]), ast.Add(), others)], [])
+            | ast.Call(function, [ast.BinOp(others, ast.Add(), ast.List([one]))], [])
+        ) if parser.called(function) in (min, max):
+            same = moved(one, one, "default")
+            return expression(node, "F(A, F(S, default=B))", F=function, A=one, B=same, S=others)
+    return without_operator(node)
 
 
 _COPYING = (list, tuple, dict, copy.copy, copy.deepcopy)

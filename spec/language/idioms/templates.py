@@ -39,6 +39,17 @@ def assignment(target: ast.expr, value: ast.expr) -> ast.Assign:
     return ast.copy_location(ast.Assign([target], value), target)
 
 
+def union_of(more: ast.expr, loops: list[ast.comprehension]) -> ast.expr:
+    """The union of a set's values in all passes of some loops."""
+    if isinstance(more, ast.Set) and len(more.elts) == 1:
+        return ast.copy_location(ast.SetComp(more.elts[0], loops), more)
+    # The loops are a part only so that the new name differs from theirs.
+    found = expression(more, "{each for each in S}", S=more, L=ast.SetComp(more, loops))
+    assert isinstance(found, ast.SetComp)
+    found.generators[:0] = loops
+    return found
+
+
 def names_in(*nodes: ast.AST) -> set[str]:
     """All names that some nodes read or set."""
     return {part.id for node in nodes for part in ast.walk(node) if isinstance(part, ast.Name)}

@@ -27,7 +27,7 @@ from ionian.model_check.bounded.circuit import TRUE
 from ionian.model_check.prove.prover import Discharge
 from ionian.spec.language import SpecError, ir
 from ionian.spec.language.live.marks import KINDS
-from tests.spec.language.idioms import IDIOMS, spec_with
+from tests.spec.language.idiom_specs import IDIOMS, spec_with
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))

@@ -40,6 +40,17 @@ def with_record(decorator="@record", member=""):
 
 
 CASES = [
+    ("write set(Node) for all", doing("x = «Node»set(Node)» - {n}")),
+    ("for k in Node", doing("x = {k for k in «self.term.keys()»Node»}")),
+    ("on a line of its own", doing("«»entry = self.log.pop(); »x = «self.log.pop()»entry».term")),
+    (
+        "give the variable two keys",
+        spec(
+            "x: dict[«Node, dict[Node, bool]»tuple[Node, Node], bool»]\n"
+            f"@action\n{STEP}\n for k in Node: self.x[n«][», »k] = False",
+            init="self.x = {«a: {b: True for b in Node}»(a, b): True for b in Node» for a in Node}",
+        ),
+    ),
     ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».remove(n)")),
     ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».add(n)")),
     ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes» -= {n}")),

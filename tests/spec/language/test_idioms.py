@@ -8,7 +8,7 @@ from ionian import Map, Seq, SpecError, check
 from ionian.cli.main import run
 from ionian.model_check.bounded.bmc import bmc
 from ionian.spec.language.live.conversions import written_code
-from tests.spec.language.idioms import IDIOMS, spec_with
+from tests.spec.language.idiom_specs import IDIOMS, spec_with
 from tests.spec_files import load
 
 

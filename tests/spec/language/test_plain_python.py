@@ -69,6 +69,15 @@ def test_each_engine_accepts_it(load_spec):
     assert prove(register, without=["terms rise"]).verdict != "proved"
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("members", "is_true"), [("{n}", True), ("set()", False)])
+def test_a_proof_covers_assertions(members, is_true, load_spec):
+    method = "    def has(self, n: Node) -> bool: return n in self.members\n"
+    text = SPEC.replace("\nclass Register", f"{method}class Register")
+    register = load_spec(text.replace(WRITE, f"{WRITE}; assert Group({members}).has(n)")).Register
+    assert (prove(register).verdict == "proved") == is_true
+
+
 def test_a_run_with_tuples_is_shown_saved_and_replayed(load_spec, tmp_path, capsys):
     spec, saved = load_spec(SPEC).__file__, str(tmp_path / "run.itf.json")
     options = ["--without", "terms", "--engine", "interpreter"]
@@ -95,6 +104,11 @@ def test_an_explanation_converts_values_as_the_method_does(load_spec):
     [
         "self.readers, self.stored[n] = {n}, (term, position)",
         "self.stored[n], self.readers = (term, position), {n}",
+        f"self.readers.clear(); {WRITE}",
+        f"old = self.readers.copy(); old.add(n); self.readers = old; {WRITE}",
+        f"old = self.readers; more = lambda k: old | {{k}}; self.readers = more(n); {WRITE}",
+        f"match term:\n         case 0: self.readers.add(n)\n        {WRITE}",
+        f"if old := self.readers: self.readers = {{*old, n}}\n        {WRITE}",
         "old, new = self.readers, (term, position); self.stored[n] = new; self.readers = old",
         f"{WRITE}\n        for k in self.readers: self.readers -= {{k}}",
         f"{WRITE}\n        if self.readers: return\n        self.readers.add(n)",

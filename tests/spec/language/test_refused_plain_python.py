@@ -140,7 +140,7 @@ CASES = [
         },
     ),
     (
-        "x = «abs(self.term[n] - 1)",
+        "x = «abs(self.term[n] + -1)",
         "a spec cannot call `abs`; write max(a, b) - min(a, b) for a distance",
         "x = max(self.term[n], 1) - min(self.term[n], 1)",
     ),

@@ -413,7 +413,7 @@ STATEMENTS = [
         NO_ADVICE,
     ),
     (
-        "self.votes = {«*self.votes}",
+        "self.votes = set((«*self.votes,))",
         "`*self.votes` is not allowed in a spec; write the elements out, or combine sets with |",
         "self.votes = self.votes | {n}",
     ),
