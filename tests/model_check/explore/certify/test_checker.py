@@ -24,7 +24,7 @@ from tests.model_check.explore.search.boxes.random_clusters import (
     cluster,
     small_protocols,
 )
-from tests.model_check.explore.search.boxes.small_clusters import CASES, HEAR, SWITCH, safe
+from tests.model_check.explore.search.boxes.small_clusters import ASK, CASES, HEAR, SWITCH, safe
 from tests.tiers import long_except
 
 
@@ -175,16 +175,19 @@ def test_a_spec_that_is_not_symmetric_is_not_renamed(load_spec):
 
 
 @pytest.mark.parametrize(
-    "further",
+    ("text", "further"),
     [
-        action("heed", "n: Node, m: Ask", ["m in self.asks"], ["self.on[n] = True"]),
-        action("send", "n: Node", ["len(self.asks) >= 0"], ["self.asks |= {Ask(n, Round(0))}"]),
+        (cluster(ASK), action("heed", "n: Node, m: Ask", ["m in self.asks"], ["self.done = True"])),
+        (
+            CASES["echo"],
+            action("send", "n: Node", ["len(self.asks) >= 0"], ["self.asks |= {Ask(n, Round(0))}"]),
+        ),
     ],
     ids=["an ignored message has an effect", "a step sends what it may already see"],
 )
-def test_a_forged_claim_that_a_message_does_not_matter(further, load_spec):
-    certificate = of_boxes(load_spec(CASES["echo"]).Cluster(), symmetry=False)
-    protocol = load_spec(CASES["echo"] + further).Cluster()
+def test_a_forged_claim_that_a_message_does_not_matter(text, further, load_spec):
+    certificate = of_boxes(load_spec(text).Cluster(), symmetry=False)
+    protocol = load_spec(text + further).Cluster()
     forged = replace(certificate, node=protocol.ir.variable("on").keys[0])
     assert not is_valid(protocol, forged)
     assert "ignores a message" in objection(protocol, forged)
