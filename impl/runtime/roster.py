@@ -126,7 +126,10 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         if self.shapes == previous:  # after a rollback, nobody wants to return
             previous = b""
         elif known.is_binding and self.shapes != known.shapes:
-            previous = known.shapes
+            # After several attempts at an upgrade, a rollback returns to what the others still run.
+            in_use = {each.shapes for node, each in self.readers.items() if node != self.node}
+            if not previous or previous not in in_use or known.shapes in in_use:
+                previous = known.shapes
         reader = Reader(self.life + _CONFIRMED, self.shapes, previous=previous)
         return replace(self, readers=self.readers | {self.node: reader})
 

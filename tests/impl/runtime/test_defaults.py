@@ -187,11 +187,13 @@ async def test_classes_that_cannot_start_neither_forbid_nor_allow_a_command(virt
     await roll_out(virtual, Old, 3)
 
 
+@pytest.mark.parametrize("attempts", [[Demanding], [Demanding, note(SIZE), note(("id", int))]])
 @in_virtual_time
-async def test_an_upgraded_member_that_is_down_blocks_no_old_command(virtual):
+async def test_an_upgraded_member_that_is_down_blocks_no_old_command(virtual, attempts):
     await virtual.found(machine=journal_of(Old))
-    await roll_out(virtual, Demanding, 3)
-    await asyncio.sleep(1)
+    for kind in attempts:
+        await roll_out(virtual, kind, 3)
+        await asyncio.sleep(1)
     virtual.kill(3)
     await asyncio.sleep(1)
     assert await virtual[1].submit(Old(text="a")) == Old(text="a")
