@@ -14,8 +14,8 @@ from ionian.serve.services.member import logger
 _PATIENCE = 1.0
 """Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
 _QUIET_SECONDS = 10.0
-_CUT_OFF = re.compile(rb"^-(?!----END).*\Z", re.MULTILINE)
-"""The first line of a block, at the end of a file. OpenSSL would load the blocks before it."""
+_CUT_OFF = re.compile(rb"^-(?!----END).*\Z|\0\0\Z", re.MULTILINE)
+"""A file ends in a block's first line, or in zeros. OpenSSL would load the blocks before that."""
 
 
 @dataclass(frozen=True)

@@ -29,6 +29,8 @@ def cut_off(file):
     for size in (0, 100, last + 1, last + 14, last + 28, last + 100, len(data) - 5):
         file.write_bytes(data[:size])
         yield size
+    file.write_bytes(data[:last].ljust(len(data), b"\0"))
+    yield "preallocated"
     file.unlink()
     yield None
     file.write_bytes(data)
