@@ -54,7 +54,7 @@ def parse(text: str) -> Edn:
     reader = Reader(text)
     form = reader.form()
     if reader.peek():
-        raise EdnError(f"{text[reader.at : reader.at + 40]!a} after the end of the value")
+        raise EdnError(f"{text[reader.at : reader.at + 40]!r} after the end of the value")
     return form
 
 
@@ -130,7 +130,7 @@ def _map(forms: list[Edn]) -> dict[str, Edn]:
     for key, value in zip(forms[::2], forms[1::2], strict=True):
         name = str(key) if isinstance(key, Keyword) else repr(key)[:80]
         if name in found and isinstance(key, Keyword):
-            raise EdnError(f"a map has two values for {f':{name[:40]}'!a}")
+            raise EdnError(f"a map has two values for {f':{name[:40]}'!r}")
         found[name] = value
     return found
 
@@ -140,5 +140,5 @@ def _unescape(match: re.Match[str]) -> str:
     if len(code) == 5:
         return chr(int(code[1:], 16))
     if code not in _ESCAPED:
-        raise EdnError(f"unknown escape {match[0]!a}")
+        raise EdnError(f"unknown escape {match[0]!r}")
     return _ESCAPED[code]

@@ -84,7 +84,7 @@ class _Keys:
         self._first.setdefault(name, event)
         if None in self._first and len(self._first) > 1:
             first, last = sorted((next(iter(self._first.values())).line, event.line))
-            fix = "write [KEY VALUE] in all or none"
+            fix = "give all operations a key, as :key or [KEY VALUE], or none"
             raise BadLine(last, f"only one of lines {first} and {last} has a key; {fix}")
         return name
 
