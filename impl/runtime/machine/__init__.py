@@ -4,6 +4,7 @@
   `declared.py`: the user's own classes in them, with `records.py` and `zones.py`.
   `shapes.py`: which of those another member can read.
 - `defaults.py`: the value of a field that a stored value lacks. `lookahead.py` finds it in the log.
+  `overrides.py`: the defaults within `apply` and `restore`. `constructors.py` puts them in place.
 - `entries.py`: the bytes of the log's entries. `sessions.py`: applies each command once.
   `clients.py`: also those of clients. `claims.py`: refuses an object that was used before.
 - `outcomes.py`: what counts of a result or an exception. `digests.py`: their running digest.

@@ -38,6 +38,18 @@ def key_of(name: str, field: str) -> str:
     return f"{name}.{field}{_SUFFIX}"
 
 
+class FieldName(NamedTuple):
+    """A field, after the name of its class."""
+
+    owner: str
+    field: str
+
+
+def field_of(key: str) -> FieldName:
+    """The inverse of `key_of`."""
+    return FieldName(*key.removesuffix(_SUFFIX).rsplit(".", 1))
+
+
 class Defaults:
     """What one node knows of the recorded defaults, and the codecs that apply them."""
 
@@ -57,7 +69,11 @@ class Defaults:
         self.for_copies = _Classes(types, self, None, is_for_log=True).codec
         """For values that do not enter the state, and so need not wait."""
         self.for_clients = _Classes(types, self, None, is_for_log=False).codec
-        self.own = _own_defaults(self.for_log)
+        self.own = own_defaults(self.for_log)
+        self.changed: Encoded = {}
+        """This node's own defaults, where they differ from the recorded ones."""
+        self.needs_records = bool(self.own)
+        """Whether the user's code must wait, since it may use a default that is not decided."""
 
     def learn(self, baseline: Mapping[str, bytes]) -> None:
         """Take the records of an entry or a snapshot, in the order of the log."""
@@ -69,6 +85,12 @@ class Defaults:
             if not self.is_same(data, self.recorded.get(key, data)):
                 used = f"this node has used its own default of {key.removesuffix(_SUFFIX)}"
                 raise Outdated(f"{used}, but the cluster has recorded another; start it again")
+        self.needs_records = self.needs_records and not self.own.keys() <= self.recorded.keys()
+        self.changed = {
+            key: data
+            for key, data in self.own.items()
+            if not self.is_same(data, self.recorded.get(key, data))
+        }
         for kind in self.for_log.declared.records:
             changed = self._changed(kind)
             for codec in (self.for_log, self.for_copies, self.for_clients):
@@ -95,12 +117,18 @@ class Defaults:
     def assume(self) -> None:
         """Continue with the guesses. `learn` stops the node if one of them turns out wrong."""
         self._assumed |= {key: data for key, data in self.guesses.items() if not self.decided(key)}
+        self.needs_records = False
+
+    def first(self, baseline: Mapping[str, bytes]) -> Encoded:
+        """The likely record of each own default, with a baseline that `learn` has not yet got."""
+        recorded = self.recorded
+        return {key: recorded.get(key) or baseline.get(key, own) for key, own in self.own.items()}
 
     def wait(self) -> Generator[LongWork[Any], None, bool]:
-        """Pause until all guesses are decided. Returns whether they were right."""
+        """Pause until all defaults are decided. Returns whether the guesses were right."""
         if not self.can_wait:
             self.assume()
-        while not all(map(self.decided, self.guesses)):
+        while self.needs_records or not all(map(self.decided, self.guesses)):
             self.is_waiting = True
             yield PAUSE
         self.is_waiting = False
@@ -113,7 +141,8 @@ class Defaults:
         return _Hasher(self.recorded, ()).is_same(one, other) if one != other else True
 
 
-def _own_defaults(codec: Codec) -> Encoded:
+def own_defaults(codec: Codec) -> Encoded:
+    """The fixed defaults of a codec's classes, as far as they can be recorded."""
     own = {}
     for kind, record in codec.declared.records.items():
         for field, default in record.defaults.items():

@@ -45,6 +45,8 @@ class Batch(Head):
     """The format in which its results are compared. Earlier releases overlook the rest."""
     baseline: dict[str, bytes] | None = None
     """What its writer adds to the baseline of those forms."""
+    defaults: dict[str, bytes] | None = None
+    """Its writer's defaults, where they differ from the recorded ones. See `overrides.py`."""
 
 
 class _Unread(Head):
@@ -65,7 +67,8 @@ def check_size(command: bytes) -> bytes:
 
 def encode_batch(batch: Batch, version: int, entry_format: int = FIRST) -> bytes:
     """The entry for a batch whose commands need this version of `apply`."""
-    data = msgpack.encode(astuple(batch)[:-2] if batch.forms == UNSTATED else batch)
+    unused = 3 if batch.forms == UNSTATED else 1
+    data = msgpack.encode(batch if batch.defaults else astuple(batch)[:-unused])
     if entry_format == SECOND:
         version = max(version, 1) | _IS_SECOND
     return data if version == UNVERSIONED else _VERSIONED + version.to_bytes(8) + data

@@ -46,7 +46,7 @@ class _Field(Struct, frozen=True):
     alternative: bytes
     """A second value that does not count, until the baseline has the field; else empty.
 
-    A stored value gets the recorded default there, but one that `apply` makes gets the present one.
+    A stored value gets the recorded default there, but a user's `__init__` sets the present one.
     """
 
 

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import math
 from contextvars import ContextVar
+from functools import lru_cache
 
 from ionian.impl.runtime.formats import FIRST, SECOND
 from ionian.impl.runtime.machine.defaults import Defaults
 from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.named_outcomes import Baseline, NamedForms
 from ionian.impl.runtime.machine.outcomes import Forms
+from ionian.impl.runtime.machine.overrides import Overrides
 from ionian.impl.runtime.machine.shapes import Observed
 from ionian.impl.runtime.machine.values import Codec, codec_of
 
@@ -37,14 +39,23 @@ class Reading:
         """When the cluster began from a backup, by this machine's uptime. Only queries use it."""
         self._recorded = self.defaults.recorded
         """The defaults that `named_forms` has seen."""
+        self._overrides = lru_cache(maxsize=16)(self._new_overrides)
 
     def begin(self, batch: Batch) -> None:
         """A batch is about to be applied."""
         if batch.baseline or self._recorded is not self.defaults.recorded:
             self._recorded = self.defaults.recorded
             self.named_forms.learn(batch.baseline or {})
+            self._overrides.cache_clear()
         is_named = SECOND in (batch.forms, self.format)
         self.forms = self.named_forms if is_named else self._first_forms
+
+    def overrides_for(self, batch: Batch) -> Overrides:
+        """The defaults with which to apply the batch that has begun."""
+        return self._overrides(*(batch.defaults or {}).items())
+
+    def _new_overrides(self, *of_writer: tuple[str, bytes]) -> Overrides:
+        return Overrides(self.defaults, self.defaults.recorded | dict(of_writer))
 
     def form_of(self, result: object, index: int) -> object:
         """The form of a result of the present entry."""

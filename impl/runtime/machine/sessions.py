@@ -27,6 +27,7 @@ from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.named_outcomes import Baseline
+from ionian.impl.runtime.machine.overrides import Overrides
 from ionian.impl.runtime.machine.reading import Reading
 
 MAX_KEPT_RESULT = 4096
@@ -160,6 +161,7 @@ class Sessions:
         self._answer = answer
         self._skip = skip
         self._entry = b""
+        self._restored_with: Baseline = {}
         self._sessions: dict[int, _Session] = {}
         self._clients = Clients()
 
@@ -187,9 +189,12 @@ class Sessions:
         index = self.digests.last.index + 1
         is_own = (batch.node, batch.life) == (self._node, self._life)
         is_skipped = bool(self._skip) and entries.name(index, self._entry) in self._skip
-        self.reading.begin(batch)
+        defaults = self.reading.defaults
+        if defaults.needs_records and batch.commands:
+            yield from defaults.wait()
+        apply = self._begin(batch)
         decode = (self.codec if batch.forms else self.reading.earlier_codec).decode
-        guesses = self.reading.defaults.guesses
+        guesses = defaults.guesses
         done = _Done([], [], [])
         results, kept, forms = done.results, done.kept, done.forms
         session.kept[batch.number] = kept
@@ -206,7 +211,7 @@ class Sessions:
                 value = decode(command)
                 if guesses:
                     value = yield from self._read_again(batch, partial(decode, command))
-                result = self.machine.apply(value)
+                result = apply(value)
                 if type(result) is LongWork:
                     yield result
                     result = result.result()
@@ -226,6 +231,15 @@ class Sessions:
         self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
+
+    def _begin(self, batch: Batch) -> Callable[[Any], Any]:
+        """Prepare for a batch. Returns what applies its commands."""
+        reading = self.reading
+        reading.begin(batch)
+        may_differ = batch.defaults or reading.defaults.changed
+        if may_differ and (overrides := reading.overrides_for(batch)):
+            return partial(overrides.call, self.machine.apply)
+        return self.machine.apply
 
     def _read_again(
         self, batch: Batch, read: Callable[[], object]
@@ -366,12 +380,20 @@ class Sessions:
         if mark.index != index:  # an earlier release has carried it over from an older snapshot
             mark = Mark(index, index, 0)
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
+        defaults = self.reading.defaults
+        self._restored_with = defaults.first(self.reading.named_forms.baseline)
         try:
-            self.machine.restore(state)
+            Overrides(defaults, self._restored_with).call(self.machine.restore, state)
+        except Unreadable as error:
+            raise self._outdated(place, error) from None
         except Exception as error:
             error.add_note(f"restore raised this for {place}")
             raise
         self.digests = Digests(mark.origin, index, [mark.digest])
+
+    def has_restored_too_early(self) -> bool:
+        """Whether the log has recorded other defaults than the last `restore` ran with."""
+        return self._restored_with != self.reading.defaults.first({})
 
     def baseline_in(self, snapshot: Iterable[bytes], index: int) -> Baseline:
         """The baseline of a snapshot. This changes nothing, and raises Outdated like `restore`."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Hashable
+from collections.abc import AsyncIterator, Collection, Hashable
 from contextlib import asynccontextmanager
 from typing import Any, Generic, TypeVar, cast
 
@@ -16,6 +16,7 @@ from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine.values import codec_for
 from ionian.impl.runtime.objects.access import Access, Home, Owner
 from ionian.impl.runtime.objects.claiming import Claim, check_period
+from ionian.impl.runtime.objects.decoding import decoder_for
 from ionian.impl.runtime.objects.guard import OWN_SHARE
 from ionian.impl.runtime.objects.store import LOCK, QUEUE
 from ionian.impl.runtime.system.present import system
@@ -26,14 +27,25 @@ _ANY_PLAIN = cast("type[Any]", object)
 
 
 class _Values(Generic[T]):
+    _records: str
+    """With the object's name, it names the dict of defaults. No user's name is a tuple."""
+
     def __init__(self, home: Home, name: str, kind: type[T] = _ANY_PLAIN) -> None:
         self.name = name
         self._access = Access(home, name)
         self._codec = codec_for(cast("Hashable", kind))
+        self._decoder = decoder_for(cast("Hashable", kind))
 
-    def _value(self, data: bytes) -> T:
+    async def _value(self, data: bytes) -> T:
         try:
-            return cast("T", self._codec.decode(data))
+            return cast("T", self._decoder.complete.decode(data))
+        except Unreadable:
+            pass
+        return (await self._values([data]))[0]
+
+    async def _values(self, stored: Collection[bytes]) -> list[T]:
+        try:
+            return await self._decoder.decode(stored, self._access, (self._records, self.name))
         except Unreadable as error:
             fix = "pass its class as the third argument"
             raise TypeError(f"{self.name!r} holds {error}; {fix}") from None
@@ -42,14 +54,17 @@ class _Values(Generic[T]):
 class Dict(_Values[T]):
     """Values by text keys. Each call is atomic and linearizable. None stands for no value."""
 
+    _records = "defaults of a dict"
+
     async def get(self, key: str) -> T | None:
         """The value of a key."""
-        return self._optional(await self._access.ask("get", self.name, _checked(key)))
+        data = await self._access.ask("get", self.name, _checked(key))
+        return None if data is None else await self._value(data)
 
     async def items(self) -> dict[str, T]:
         """All keys and values."""
         items = await self._access.ask("items", self.name)
-        return {key: self._value(data) for key, data in items.items()}
+        return dict(zip(items, await self._values(items.values()), strict=True))
 
     async def set(self, key: str, value: T | None) -> None:
         """Give a key a value. None deletes it."""
@@ -60,7 +75,8 @@ class Dict(_Values[T]):
         data = self._data(new)
         while True:  # equal values may have different bytes, so this process compares them
             present = await self._access.ask("get", self.name, _checked(key))
-            if self._optional(present) != old:
+            value = None if present is None else await self._value(present)
+            if value != old:
                 return False
             if await self._access.do("swap", self.name, key, present, data):
                 return True
@@ -68,13 +84,10 @@ class Dict(_Values[T]):
     async def wait_for(self, key: str, *, timeout: float = math.inf) -> T:
         """The value of a key, as soon as it has one. Raises NotApplied at the timeout."""
         question = ("get", self.name, _checked(key))
-        return self._value(await self._access.wait_for(*question, timeout=timeout))
+        return await self._value(await self._access.wait_for(*question, timeout=timeout))
 
     def _data(self, value: T | None) -> bytes | None:
         return None if value is None else self._codec.encode(value)
-
-    def _optional(self, data: bytes | None) -> T | None:
-        return None if data is None else self._value(data)
 
 
 def _checked(key: str) -> str:
@@ -85,6 +98,8 @@ def _checked(key: str) -> str:
 
 class Queue(_Values[T]):
     """Items in the order in which they were put. Each is worked on at least once."""
+
+    _records = "defaults of a queue"
 
     async def put(self, item: T) -> None:
         """Add an item."""
@@ -104,7 +119,7 @@ class Queue(_Values[T]):
         claim = Claim(self._access, QUEUE, self.name, seconds)
         await claim.take(timeout)
         async with claim.kept():
-            yield self._value(claim.item)
+            yield await self._value(claim.item)
 
 
 class Lock:

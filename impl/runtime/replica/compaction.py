@@ -135,9 +135,10 @@ class SnapshotMachine:
                 time.sleep(_PAUSE)
 
     def _restored(self, unread: Unread, restoring: Callable[[], None]) -> Steps:
-        reading = self._applier.sessions.reading
+        sessions = self._applier.sessions
+        reading = sessions.reading
         self._applier.lookahead.pass_snapshot(unread, reading.named_forms.baseline)
-        while not (yield from reading.defaults.wait()):
+        while not (yield from reading.defaults.wait()) or sessions.has_restored_too_early():
             again = LongWork(restoring)
             yield again
             again.result()

@@ -9,6 +9,7 @@ from ionian.impl.raft import Members, Raft
 from ionian.impl.runtime.errors import NotApplied, Unreadable
 from ionian.impl.runtime.formats import FIRST, SECOND
 from ionian.impl.runtime.machine import clients, shapes
+from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, field_of
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
 from ionian.impl.runtime.machine.reading import Reading
 from ionian.impl.runtime.machine.values import Codec, codec_for
@@ -167,8 +168,28 @@ class Readers:
             return encode_batch(batch, version)
         batch.forms = SECOND
         batch.baseline = self._reading.named_forms.news or None
+        if self._reading.defaults.changed:
+            batch.defaults = self._readable_defaults()
         is_plain = version == UNVERSIONED and not self._own
         return encode_batch(batch, version, self._reading.format if is_plain else SECOND)
+
+    def _readable_defaults(self) -> Encoded:
+        """A changed default takes effect in `apply` once all members can hold its value."""
+        readable = {}
+        room = MAX_DEFAULT
+        for key, data in self._reading.defaults.changed.items():
+            members = self._unlike.items()
+            if len(data) <= room and all(_holds(n, m.binding, key, data) for n, m in members):
+                readable[key] = data
+                room -= len(data)
+        return readable
+
+
+def _holds(node: int, codec: Codec | None, key: str, data: bytes) -> bool:
+    if codec is None:
+        return True
+    owner, field = field_of(key)
+    return field in codec.declared.fields_of(owner) and not _refusal(node, codec, data)
 
 
 def _refusal(node: int, codec: Codec | None, command: bytes) -> NotApplied | None:

@@ -68,6 +68,6 @@ def _restore(sessions: Sessions, log: Log, entries: list[bytes]) -> None:
     defaults.learn(sessions.reading.named_forms.baseline)
     for records in filter(None, map(defaults_in, entries)):
         defaults.learn(records)
-    if defaults.guesses:
+    if defaults.guesses or sessions.has_restored_too_early():
         defaults.guesses.clear()
         read()

@@ -55,6 +55,8 @@ class _Bank:
         self._has_results = has_results
 
     def apply(self, item: object) -> object:
+        if type(item) is int:
+            item = self.replicated_types[0](item)
         self.items.append(item)
         return item if self._has_results else None
 
@@ -122,7 +124,11 @@ class Rollout:
             self._see(node, account)
 
     async def _open_account(self, node: Node) -> None:
-        account = _classes(node.version)[0](next(self._numbers))
+        number = next(self._numbers)
+        if number % 3 == 2:  # `apply` constructs this account
+            await _call(node, lambda replica: replica.submit(number))
+            return
+        account = _classes(node.version)[0](number)
         self._see(node, asdict(account))
         await _call(node, lambda replica: replica.submit(account))
 

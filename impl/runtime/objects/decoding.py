@@ -1,0 +1,78 @@
+"""Reads the values of a `Dict` or a `Queue`. A field that they lack is the same for all readers.
+
+The members hold only bytes, and know no classes. So the first reader that needs a default records
+it in a hidden dict, with commands that every release has. Readers do not cache those records,
+because a restore from a backup may undo them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from functools import lru_cache, partial
+from typing import Any
+
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
+from ionian.impl.runtime.machine.defaults import Encoded, key_of, own_defaults
+from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.objects.access import Access
+
+
+@dataclass(slots=True)
+class _Attempt:
+    recorded: Encoded
+    guesses: Encoded = field(default_factory=dict)
+
+
+_attempt = ContextVar[_Attempt]("ionian.decoding")
+
+
+class Decoder:
+    """For the values of one type."""
+
+    def __init__(self, kind: object) -> None:
+        self.complete = Codec([kind])
+        """For the usual case. It raises Unreadable if a value lacks a field."""
+        for record in self.complete.declared.records.values():
+            record.factories.clear()
+        self._codec = Codec([kind])
+        self._own = own_defaults(self._codec)
+        for each, record in self._codec.declared.records.items():
+            for name in record.factories:
+                if (key := key_of(each.__name__, name)) in self._own:
+                    record.factories[name] = partial(self._fill, key)
+
+    async def decode(self, stored: Collection[bytes], access: Access, place: Hashable) -> list[Any]:
+        """The values. `place` names the dict of records. Raises Unreadable and NotApplied."""
+        attempt = _Attempt({})
+        while True:
+            token = _attempt.set(attempt)
+            try:
+                values = list(map(self._codec.decode, stored))
+            finally:
+                _attempt.reset(token)
+            if not attempt.guesses:
+                return values
+            attempt = _Attempt(await _record(attempt.guesses, access, place))
+
+    def _fill(self, key: str) -> object:
+        attempt = _attempt.get()
+        data = attempt.recorded.get(key) or attempt.guesses.setdefault(key, self._own[key])
+        return self._codec.decode(data)
+
+
+decoder_for = lru_cache(maxsize=256)(Decoder)
+
+
+async def _record(guesses: Encoded, access: Access, place: Hashable) -> Encoded:
+    """All records, once each of these fields has one."""
+    while True:
+        recorded: Encoded = await access.ask("items", place)
+        if guesses.keys() <= recorded.keys():
+            return recorded
+        for key in sorted(guesses.keys() - recorded.keys()):
+            try:
+                await access.do("swap", place, key, None, guesses[key])
+            except OutcomeUnknown as error:  # the caller only reads, so it may simply try again
+                raise NotApplied(f"the default of a new field was not recorded: {error}") from error
