@@ -399,6 +399,7 @@ async def test_a_node_keeps_to_its_folder_when_that_is_renamed(cluster):
 @with_cluster
 async def test_a_node_whose_folder_is_deleted_acknowledges_nothing(cluster):
     replica = await cluster.start(1, members=None)
+    await replica.submit(0)  # after this one, the node may still store that its classes work
     await replica.submit(1)
     shutil.rmtree(cluster.folder(1))
     with pytest.raises(OutcomeUnknown):
