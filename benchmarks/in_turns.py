@@ -1,7 +1,7 @@
 """`python -m benchmarks.in_turns CHECKOUT`: the cores and `refine impl` beside another release.
 
-The two releases take turns, so a busy machine slows both alike. Times are processor times.
-`--against` proves beside its runs, so its rows also have the time from start to exit.
+The two releases take turns, so a busy machine slows both alike. Cores and mutants are timed in
+processor seconds. Commands use several processes, so they are timed from start to exit.
 """
 
 from __future__ import annotations
@@ -14,13 +14,14 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from statistics import median
 
 from benchmarks.page import ROOT, BenchmarkError, call
-from ionian.conformance.campaign import SEEDS
 
 _CORE = """
 import sys
@@ -31,14 +32,19 @@ for line in sys.stdin:
 _PROPOSALS = {"one by one": "500 1 0", "batches of 64": "16000 64 0", "alone": "300 1 1"}
 """The arguments of `cores.rate` for one turn."""
 _CORE_TURNS = 60
-_REFINEMENT = """
-import contextlib, io, sys, time
-from ionian.cli.main import run
+_FIRST_FAILURE = """
+import gc, sys, time
+from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
+import tests.conformance.planted
+tests.conformance.planted.__path__ = [{planted!r}]  # both releases get the same mutants
+from tests.conformance.planted.mutants import with_rare_ones
+gc.set_threshold(100_000)
 for line in sys.stdin:
-    began = time.process_time()
-    with contextlib.redirect_stdout(io.StringIO()):
-        assert run(["refine", "impl", "raft", "--seed", line.strip()]) == 0
-    print(time.process_time() - began, flush=True)
+    mutant, began = with_rare_ones()[int(line)], time.process_time()
+    runs = IMPLEMENTATIONS.get(mutant.package, IMPLEMENTATIONS["raft"])
+    with mutant.in_place():
+        is_found = any(runs.run(seed, MIX[seed % len(MIX)]).failure for seed in range(SEEDS))
+    print(time.process_time() - began if is_found else "inf", flush=True)
 """
 _FILE, _SORT = "impl/raft/quorum.py", "held.sort(reverse=True)"
 _MISTAKES = [
@@ -92,26 +98,48 @@ def _rates(title: str, program: str, checkout: Path, quick: bool) -> Iterator[st
 
 
 def refinement(checkout: Path, quick: bool) -> Iterator[str]:
-    """The default command, one seed in each turn."""
-    seeds = [3] if quick else range(SEEDS)  # seed 3 has a single node
-    new = old = 0.0
-    with Worker(ROOT, _REFINEMENT) as ours, Worker(checkout, _REFINEMENT) as theirs:
-        for seed in seeds:
-            new += ours.ask(seed)
-            old += theirs.ask(seed)
-    yield f"refine impl raft: {_compared(new, old)}"
+    """The default commands on all cores, from start to exit."""
+    for name in ["raft"] if quick else ["raft", "multi-paxos"]:
+        words = ["refine", "impl", name, *(["--seed", "3"] if quick else [])]  # it has one node
+        new, old = (_seconds(words, folder, {"PYTHONPATH": ""}) for folder in (ROOT, checkout))
+        yield f"refine impl {name}: {_compared(new.elapsed, old.elapsed)}"
+
+
+def mutants(checkout: Path, quick: bool) -> Iterator[str]:
+    """The processor time to the first failing run, for each mutant."""
+    program = _FIRST_FAILURE.format(planted=str(ROOT / "tests" / "conformance" / "planted"))
+    listed = import_module("tests.conformance.planted.mutants").with_rare_ones()
+    with Worker(ROOT, program) as ours, Worker(checkout, program) as theirs:
+        for number, mutant in enumerate(listed[:1] if quick else listed):
+            yield f"{mutant.name}: {_compared(ours.ask(number), theirs.ask(number))}"
+
+
+def caches(checkout: Path, quick: bool) -> Iterator[str]:
+    """`--against` in both releases, with an empty and with a full cache, from start to exit."""
+    words = ["refine", "impl", "raft", "--against", "HEAD", *(["--nodes=1"] if quick else [])]
+    with _repository(ROOT) as ours, _repository(checkout) as theirs:
+        for title, edit in (("an empty cache", _COLD), ("a full cache", _WARM)):
+            new = _seconds_after(words, ours, edit, 0)
+            old = _seconds_after(words, theirs, edit, 0, checkout.resolve())
+            yield f"--against with {title}: {_compared(new.elapsed, old.elapsed)}"
+
+
+@contextmanager
+def _repository(checkout: Path) -> Iterator[Path]:
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(checkout / "impl", Path(folder, "impl"))
+        git = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.org"]
+        for words in ("init", "add impl", "commit --message=before"):
+            call([*git, *words.split()], folder=folder)
+        yield Path(folder)
 
 
 def against(checkout: Path, quick: bool) -> Iterator[str]:
     """`--against` for refactors and mistakes, beside the other release's plain command."""
     plain = ["refine", "impl", "raft", *(["--seed", "3"] if quick else [])]
-    with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(ROOT / "impl", Path(folder, "impl"))
-        git = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.org"]
-        for words in ("init", "add impl", "commit --message=before"):
-            call([*git, *words.split()], folder=folder)
+    with _repository(ROOT) as folder:
         old = _seconds(plain, checkout, {"PYTHONPATH": ""})
-        check = partial(_seconds_after, [*plain, "--against", "HEAD"], Path(folder))
+        check = partial(_seconds_after, [*plain, "--against", "HEAD"], folder)
         if not quick:
             cold = check(_COLD, status=0)
             yield _row("the first rung with an empty cache", cold.first_rung, old, 0.03)
@@ -136,14 +164,14 @@ def _row(title: str, seconds: float, old: _Seconds, target: float) -> str:
 
 
 def _seconds_after(
-    words: list[str], folder: Path, edit: tuple[str, str, str], status: int
+    words: list[str], folder: Path, edit: tuple[str, str, str], status: int, checkout: Path = ROOT
 ) -> _Seconds:
     file, old, new = edit
     source = (folder / file).read_text(encoding="utf-8")
     if old not in source:
         raise BenchmarkError(f"{file} has no `{old}`; choose another change")
     (folder / file).write_text(source.replace(old, new), encoding="utf-8")
-    settings = {"PYTHONPATH": str(ROOT), "IONIAN_CACHE_DIR": str(folder / "cache")}
+    settings = {"PYTHONPATH": str(checkout), "IONIAN_CACHE_DIR": str(folder / "cache")}
     found = _seconds(words, folder, settings, status)
     (folder / file).write_text(source, encoding="utf-8")
     return found
@@ -182,7 +210,7 @@ def _seconds(
     return _Seconds(after.elapsed - before.elapsed, user + system, first_rung)
 
 
-ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, against)}
+ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, mutants, caches, against)}
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

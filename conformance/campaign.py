@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
-from typing import Final
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass, field, replace
+from importlib import import_module
+from typing import Final, TypeVar
 
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
@@ -18,17 +21,21 @@ from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS
 from ionian.conformance.raft.scenarios import RUNS as RAFT
-from ionian.conformance.scenarios.limits import fixed_numbers
+from ionian.conformance.scenarios.global_state import GlobalState
+from ionian.conformance.scenarios.limits import fixed_numbers, limits_of
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 from ionian.folders import path_of
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
+from ionian.model_check.shared.process.worker_pool import WorkerDied, in_order
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
 from ionian.model_check.shared.verdicts.verdict import Judged
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
 from ionian.spec.language.errors import IonianError
+
+T = TypeVar("T")
 
 IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PAXOS, MULTI_PAXOS)}
 """The implementations that can be checked, by their names on the command line."""
@@ -45,7 +52,7 @@ def find_implementation(name: str, progress: bool = False) -> Runs:
 
 
 SEEDS = 28
-"""The default. With so many, a correct implementation takes a few minutes."""
+"""The default. With so many, a correct implementation takes a minute or two of one core."""
 SIZES = range(1, 10)
 """The numbers of nodes that a cluster can have."""
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
@@ -76,6 +83,8 @@ class Campaign(Judged):
     failure: Failure | None = None
     stopped: str = ""
     progress: Callable[[Campaign], None] | None = field(default=None, repr=False)
+    workers: int | None = None
+    """The number of seeds that run at once, each in its own process. None uses this process."""
 
     @property
     def runs(self) -> int:
@@ -201,8 +210,11 @@ class Campaign(Judged):
         """Replace the run that fails by a shorter one."""
         if self.failure is not None:
             verdict_is_known("diverges", f"{self.subject.place} (seed {self.seed})")
+            if self.failure.global_state and self.failure.duty:
+                return  # without its other cluster, a shorter run would fail only in this process
             with doing("the run diverges; looking for a shorter one"):
-                self.failure = shorten(self.failure, self.subject, haste)
+                shorter = shorten(self.failure, self.subject, haste)
+            self.failure = replace(shorter, global_state=self.failure.global_state)
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
@@ -211,18 +223,52 @@ class Campaign(Judged):
         if self.failure is None and not self.stopped:
             self.subject.refuse_unjudged(self.covered)
 
+    def in_workers(
+        self, work: Callable[[int], T], seeds: Sequence[int]
+    ) -> Generator[T, None, None]:
+        """The result of each seed, in order. If a seed's worker keeps dying, the campaign stops."""
+        if seeds:  # otherwise each worker would load these again
+            limits_of(self.subject.cluster.package())
+            with suppress(Exception):
+                import_module(f"ionian.proofs.code.{self.subject.name}.monitor")
+        try:
+            yield from in_order(work, seeds, self.workers)
+        except WorkerDied as died:
+            self.stopped = f"the worker of seed {died} died twice"
+
+    def run_here(self, seed: int, seen: Failure | None = None) -> Outcome:
+        """Run a seed in this process. If it passes, a failure that a worker has seen stays."""
+        own = (self.subject.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
+        state = GlobalState([name for name in [*sys.modules] if name.startswith(own)])
+        outcome = self.subject.run(seed, self.nodes_of(seed))
+        failure = outcome.failure or seen
+        return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
+
+    def _outcomes(self, seeds: Iterable[int]) -> Generator[tuple[int, Outcome], None, None]:
+        def work(seed: int) -> tuple[int, Outcome]:
+            return seed, self.subject.run(seed, self.nodes_of(seed)).portable()
+
+        if self.workers is None or len(seeds := [*seeds]) == 1:
+            yield from ((seed, self.run_here(seed)) for seed in seeds)
+            return
+        with closing(self.in_workers(work, [*seeds])) as results:
+            for seed, outcome in results:
+                if outcome.failure is not None:
+                    results.close()
+                yield seed, self.run_here(seed, outcome.failure) if outcome.failure else outcome
+
     def _run(self, seeds: Iterable[int]) -> None:
         start = time.perf_counter()
         try:
-            for seed in seeds:
-                self.seed = seed
-                self.count(self.subject.run(seed, self.nodes_of(seed)), seed)
-                self.seconds = time.perf_counter() - start
-                if self.progress is not None:
-                    self.progress(self)
-                if self.failure is not None:
-                    self.shorten_failure()
-                    return
+            with closing(self._outcomes(seeds)) as outcomes:
+                for seed, outcome in outcomes:
+                    self.count(outcome, seed)
+                    self.seconds = time.perf_counter() - start
+                    if self.progress is not None:
+                        self.progress(self)
+                    if self.failure is not None:
+                        break
+            self.shorten_failure()
         except KeyboardInterrupt:
             self.stopped = "interrupted"
         finally:

@@ -15,6 +15,7 @@ Also in this folder:
 - `explorer/`: the pages in the browser.
 - `serve/`: etcd's API on a replica.
 - `objects.py`: the public names of the ready objects on a replica.
+- `strategies.py`: runs of a faulty cluster, for Hypothesis.
 - `shipped_proofs/`: what commands and pages need to find, show and inherit the proofs.
 - `generate/`: the programs that write pages and ledgers.
 - `folders.py`: finds `spec/` and the other four folders, as `ionian.spec` and so on.

@@ -5,13 +5,13 @@ A maintainer has three questions, and `refactor.py` puts the answers together.
 **Is it still right?** The runs are those of the plain command. Meanwhile another process repeats
 the proof of the code (`proof.py`). `ladder.py` puts the cheapest work first. `digests.py` says
 which functions of the two versions (`versions.py`) differ, and `tapes/` keeps earlier runs. So
-`bench.py` can settle most runs without the judge, and `crew.py` uses the other cores for it.
+`bench.py` can settle most runs without the judge, in the workers of the plain command.
 
 **Has its behaviour changed?** `revision.py` reads the old files from git, and `loading.py` imports
 them under another name. In each run, every host has a twin with the old code, which gets the same
 event right after it (`twins.py`). `outputs.py` compares what a caller can see of the two. A run is
 compared up to its first difference, because its later events answer only the new code.
-`behaviour.py` counts these runs, and shortens one.
+`behaviour.py` counts these runs, and shortens one. `defaults.py` compares the two `Config`s.
 
 **Did the check reach the change?** `changes.py` compares the statements of both versions
 (`statements.py`), so comments, layout, moved functions and new names (`renames.py`) are no change.

@@ -20,12 +20,8 @@ from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.play import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.host import Host
-from ionian.impl.host.events import Event, Observer
-from ionian.impl.host.host import CommandLog, StateMachine
+from ionian.impl.host.events import Event
 from ionian.impl.raft.messages import Message
-from ionian.impl.simulation.machines import Sessions
-from ionian.impl.simulation.simulation import Simulation
-from ionian.impl.simulation.workload import OBJECTS
 
 HASTE = 8
 """The search for a shorter run gets only a part of its usual events."""
@@ -61,14 +57,10 @@ class Behaviour:
     recording: Recording | None = None
 
     def twins(
-        self,
-        hosts: Mapping[int, Host],
-        play: Play,
-        end: Callable[[Difference | Obstacle], None],
-        machine: Callable[[], StateMachine] = CommandLog,
+        self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
     ) -> Twins:
         """The twins for the hosts of a new run."""
-        return Twins(self.old, hosts if self.has_twins else {}, play, end, machine)
+        return Twins(self.old, hosts if self.has_twins else {}, play, end)
 
     @contextmanager
     def probed(self) -> Iterator[None]:
@@ -151,7 +143,7 @@ class _WithTwins(ScriptedCluster):
             vars(self)["checker_class"] = partial(self._recording.make_judge, self.checker_class)
         super().__init__(nodes, seed, **settings)
         if self._recording is not None:
-            self._recording.begin(self.hosts, self.play(), is_simulated=False)
+            self._recording.begin(self.hosts, self.play())
             self._enter = partial(self._recording.follow, self._enter)
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
@@ -204,33 +196,3 @@ class _WatchedRuns(Runs):
             return outcome
         play = replace(outcome.failure.play, make=self.plain)
         return replace(outcome, failure=replace(outcome.failure, play=play))
-
-    def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Give the hosts of the simulator twins, too."""
-        behaviour, hosts, enter = self.behaviour, simulation.hosts, simulation.enter
-        for probes in behaviour.probes:
-            probes.begin_run(has_features=False)
-        machine = partial(Sessions, OBJECTS[self.workload.object])
-        recording = behaviour.recording
-        if recording is not None:
-            recording.make_judge(self.cluster.checker_class, hosts)  # only to see what it calls
-            recording.begin(hosts, play(), is_simulated=True)
-            for host in hosts.values():
-                host.observer = partial(_observe_after, recording, host.observer)
-        twins = behaviour.twins(hosts, play(), partial(behaviour.end_run, play), machine)
-
-        def follow(host: Host, event: Event) -> list[Any]:
-            handle = partial(enter, host)
-            if recording is not None:
-                handle = partial(recording.follow, handle)
-            sent = twins.follow(event, handle)
-            behaviour.extent.note(hosts, event)
-            return sent
-
-        simulation.enter = follow
-
-
-def _observe_after(recording: Recording, observer: Observer | None, event: Event) -> None:
-    recording.end_event(event)
-    if observer is not None:
-        observer(event)

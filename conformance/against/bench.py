@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import gc
 import hashlib
 import pickle
 import sys
 import zlib
 from collections import Counter
-from collections.abc import Collection
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cache
 from typing import NamedTuple
@@ -17,7 +16,7 @@ from typing import NamedTuple
 from ionian.conformance.against.behaviour import Behaviour, Example
 from ionian.conformance.against.changes import Target
 from ionian.conformance.against.digests import Digests
-from ionian.conformance.against.probes import Probes
+from ionian.conformance.against.probes import Probes, Sightings
 from ionian.conformance.against.tapes.cache import Cache
 from ionian.conformance.against.tapes.recording import Recording
 from ionian.conformance.against.tapes.replay import Replay
@@ -26,18 +25,10 @@ from ionian.conformance.against.tapes.tape import Extent, Marks, Tape
 from ionian.conformance.against.versions import Versions
 from ionian.conformance.scenarios.limits import numbers_of_limits
 from ionian.conformance.scenarios.outcome import Outcome
-from ionian.conformance.scenarios.runs import SCRIPTED
+from ionian.conformance.scenarios.runs import SCRIPTED, Planned
 
 _ALL: Marks = -1
 _MOST_VERSIONS = 16
-
-
-class RunName(NamedTuple):
-    """A run, by its position in `Runs.plan`."""
-
-    seed: int
-    nodes: int
-    position: int
 
 
 class Way(StrEnum):
@@ -54,13 +45,19 @@ class Way(StrEnum):
 class Settled:
     """The result of one run."""
 
-    run: RunName
     way: Way
     outcome: Outcome | None = None
     extent: Extent = field(default_factory=Extent)
     examples: list[Example] = field(default_factory=list)
     differing: int = 0
     obstacles: Counter[str] = field(default_factory=Counter)
+
+
+class SeedResult(NamedTuple):
+    """What a worker has found in one seed."""
+
+    runs: list[Settled]
+    sightings: list[Sightings]
 
 
 class _Distance(NamedTuple):
@@ -74,12 +71,13 @@ class _Distance(NamedTuple):
 class Bench:
     """Makes runs in this process."""
 
-    def __init__(self, versions: Versions) -> None:
+    def __init__(self, versions: Versions, *, stops_at_difference: bool = False) -> None:
+        self.stops_at_difference = stops_at_difference
         self._versions, self._runs = versions, versions.runs
         self._new, self._old = versions.new_digests.whole, versions.old_digests.whole
         self.probes = [versions.new_probes, versions.old_probes]
         self._behaviour = Behaviour(versions.old_code, self.probes)
-        self._watched = self._behaviour.watching(self._runs)
+        self.watched = self._behaviour.watching(self._runs)
         self._distance = cache(self._measure)
         self.runs_its_files = (
             versions.new_probes.is_complete() and not versions.imports_other_code()
@@ -94,24 +92,42 @@ class Bench:
         self.cache = Cache(self.key)
         self.cache.keep(self._new, versions.new_digests)
 
-    def settle(self, run: RunName, afresh: bool) -> Settled:
-        """Make a run afresh, or do what its tape allows."""
-        found = self._make(run) if afresh else self._reuse(run)
-        gc.collect(0)  # a finished run is a cycle of garbage
-        return found
+    def settle_seed(
+        self, seed: int, nodes: int, settle: Callable[[Planned], Settled]
+    ) -> SeedResult:
+        """The runs of a seed, up to one that fails or has no outcome, for another process."""
+        runs = []
 
-    def recall(self, run: RunName) -> Settled:
-        """The result of a run that needs no work."""
-        return self._reuse(run, may_replay=False)
+        def make(planned: Planned) -> Outcome | None:
+            found, plain = settle(planned), self._runs.cluster
+            examples = [replace(e, play=replace(e.play, make=plain)) for e in found.examples]
+            outcome = found.outcome and found.outcome.portable()
+            runs.append(replace(found, outcome=outcome, examples=examples))
+            return found.outcome
 
-    def _make(self, run: RunName, *, has_tape: bool = False) -> Settled:
-        found, behaviour, versions = Settled(run, Way.FRESH), self._behaviour, self._versions
+        for _ in self.watched.outcomes(seed, nodes, make):
+            if self.stops_at_difference and runs[-1].differing:
+                break
+        return SeedResult(runs, [probes.sightings for probes in self.probes])
+
+    def settle(self, run: Planned) -> Settled:
+        """Do what a run's tape allows, or make it afresh.
+
+        It has no outcome if a replay has changed global state, which a fresh run would then see.
+        """
+        found = self.recall(run, may_replay=True)
+        is_spoiled = found.way is Way.REACHES_CHANGE and self._shared.has_changed()
+        if found.outcome or is_spoiled:
+            return found
+        return self._make(run, has_tape=found.way is Way.REACHES_CHANGE)
+
+    def _make(self, run: Planned, *, has_tape: bool = False) -> Settled:
+        found, behaviour, versions = Settled(Way.FRESH), self._behaviour, self._versions
         behaviour.extent, behaviour.examples = found.extent, found.examples
         behaviour.obstacles, behaviour.differing = found.obstacles, 0
         behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
         recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
-        planned = [*self._watched.plan(run.seed, run.nodes)][run.position]
-        outcome = found.outcome = self._watched.make(planned)
+        outcome = found.outcome = self.watched.make(run)
         behaviour.recording = None  # it would keep the whole run from being freed while young
         found.differing = behaviour.differing
         self.runs_its_files &= not self._shared.has_changed()
@@ -121,14 +137,15 @@ class Bench:
             outside = recording.outside | versions.at_import
             tape = Tape(self._new, outcome, found.extent, recording.inside, outside, script)
             tape.same_outputs = [] if found.differing or found.obstacles else [self._old]
-            self.cache.keep(run, tape)
+            self.cache.keep(name_of(run), tape)
         return found
 
-    def _reuse(self, run: RunName, *, may_replay: bool = True) -> Settled:
-        tape = self.cache.find(run, Tape) if self.runs_its_files else None
+    def recall(self, run: Planned, *, may_replay: bool = False) -> Settled:
+        """The result of a run, as far as its tape gives it."""
+        tape = self.cache.find(name_of(run), Tape) if self.runs_its_files else None
         distance = None if tape is None else self._distance(tape.version)
         if tape is None or distance is None:
-            return Settled(run, Way.UNKNOWN)
+            return Settled(Way.UNKNOWN)
         entered, changes = tape.inside | tape.outside, self._versions.changes
         changed = 0 if self._new in tape.same_states else distance.new
         # A tape does not say which lines were reached, so runs go on until the probes know it.
@@ -137,16 +154,16 @@ class Bench:
         if self._old not in (self._new, *tape.same_states, *tape.same_outputs):
             of_old |= distance.old
         if not entered & (changed | wanted | of_old):
-            return Settled(run, Way.KEPT, tape.outcome, tape.extent)
-        if not (may_replay and tape.script) or tape.outside & changed:
-            return Settled(run, Way.REACHES_CHANGE)
+            return Settled(Way.KEPT, tape.outcome, tape.extent)
+        if not (may_replay and tape.script) or tape.outside & (changed | wanted):
+            return Settled(Way.REACHES_CHANGE)
         self._behaviour.has_twins = bool(entered & of_old)
-        if tape.outside & wanted or not self._replays_alike(tape, changed):
-            return self._make(run, has_tape=True)  # at once, because a mistake is likely here
+        if not self._replays_alike(tape, changed):
+            return Settled(Way.REACHES_CHANGE)
         tape.same_states = [*dict.fromkeys([self._new, *tape.same_states])][:_MOST_VERSIONS]
         tape.same_outputs = [*dict.fromkeys([self._old, *tape.same_outputs])][:_MOST_VERSIONS]
-        self.cache.keep(run, tape)
-        return Settled(run, Way.REPLAYED, tape.outcome, tape.extent)
+        self.cache.keep(name_of(run), tape)
+        return Settled(Way.REPLAYED, tape.outcome, tape.extent)
 
     def _unreached(
         self, targets: list[Target], probes: Probes, places: dict[str, int], changed: Marks
@@ -178,6 +195,12 @@ class Bench:
         old = then.affected(versions.old_digests, versions.judge_reads)
         places = {name: place for place, name in enumerate(then.parts)}
         return _Distance(places, _marks(new, places), _ALL if old is None else _marks(old, places))
+
+
+def name_of(run: Planned) -> str:
+    """A key for all that determines a run."""
+    parts = (run.func, *run.args)
+    return repr([f"{p.__module__}.{p.__qualname__}" if callable(p) else p for p in parts])
 
 
 def _marks(names: Collection[str], places: dict[str, int]) -> Marks:

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterable
+from contextlib import ExitStack, closing
 from typing import NamedTuple, TypeAlias
 
 from ionian.conformance.against.behaviour import Behaviour
-from ionian.conformance.against.bench import Bench, RunName, Settled, Way
-from ionian.conformance.against.crew import Crew
+from ionian.conformance.against.bench import Bench, SeedResult, Settled, Way
 from ionian.conformance.against.proof import Proof, Prover, Status
 from ionian.conformance.against.versions import Versions
 from ionian.conformance.campaign import Campaign
@@ -64,7 +63,7 @@ class Ladder:
     ) -> None:
         self._versions, self._campaign = versions, campaign
         self._must_be_same, self._rungs = must_be_same, rungs
-        self._bench = Bench(versions)
+        self._bench = Bench(versions, stops_at_difference=must_be_same)
         self._prover: Prover | None = None
         self.behaviour = Behaviour(versions.old_code)
         is_provable = campaign.subject.name in PROVABLE
@@ -76,8 +75,12 @@ class Ladder:
     @property
     def has_failed(self) -> bool:
         """Whether the verdict is red."""
+        return self._has_failing_run or self.proof.status is Status.REFUTED
+
+    @property
+    def _has_failing_run(self) -> bool:
         differs = self._must_be_same and self.behaviour.differing > 0
-        return differs or self._campaign.failure is not None or self.proof.status is Status.REFUTED
+        return differs or self._campaign.failure is not None
 
     def climb(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
         """Raises KeyboardInterrupt, and then keeps the results so far.
@@ -85,74 +88,64 @@ class Ladder:
         With `may_skip`, no run is made for edits that leave the syntax trees the same.
         """
         self._progress, versions = progress, self._versions
-        runs = []
-        for seed in seeds:
-            nodes = self._campaign.nodes_of(seed)
-            runs += [RunName(seed, nodes, k) for k, _ in enumerate(versions.runs.plan(seed, nodes))]
-        changed = versions.changed_files
+        bench, campaign = self._bench, self._campaign
+        known = {s: bench.settle_seed(s, campaign.nodes_of(s), bench.recall) for s in seeds}
+        # Without any edit, the user asks about the revision itself.
+        is_cosmetic = versions.edited_files and not versions.changed_files and bench.runs_its_files
+        if may_skip and is_cosmetic and not all(map(_is_complete, known.values())):
+            self.is_unjudged = True
+            return
         with ExitStack() as stack:
-            stack.callback(self._bench.cache.trim)
-            # Without any edit, the user asks about the revision itself.
-            if may_skip and versions.edited_files and not changed and self._bench.runs_its_files:
-                self._recall(runs)
-                return
-            crew = Crew(versions, self._bench)
-            stack.callback(crew.stop)
+            stack.callback(bench.cache.trim)
             self._begin_proof(stack)
-            due = self._replay(crew, runs)
-            if not self.has_failed:
-                self._make_afresh(crew, due)
-            crew.stop()
-            if self._prover is not None and not self.has_failed:
+            while not self._count_seeds(known):
+                bench.runs_its_files = False
+            self._end_runs()
+            if self._prover is not None and not self.has_failed and not campaign.stopped:
                 self._see_proof(self._prover.wait(progress))
+        if campaign.failure is not None:
+            campaign.failure = campaign.run_here(campaign.seed, campaign.failure).failure
 
     # --- Runs
 
-    def _recall(self, runs: Sequence[RunName]) -> None:
-        found = [*map(self._bench.recall, runs)]
-        self.is_unjudged = any(settled.outcome is None for settled in found)
-        for settled in [] if self.is_unjudged else found:
-            self._count(settled)
+    def _count_seeds(self, known: dict[int, SeedResult]) -> bool:
+        """Remove and count seeds, up to a failing run. False if the next one must not use tapes.
 
-    def _replay(self, crew: Crew, runs: Sequence[RunName]) -> list[RunName]:
-        """Returns the runs that are still due. Those that are known to reach the change lead."""
-        due = self._count_all(map(self._bench.recall, runs))
-        reaching = [settled.run for settled in due if settled.way is Way.REACHES_CHANGE]
-        unknown = [settled.run for settled in due if settled.way is Way.UNKNOWN]
-        left = [] if self.has_failed else self._count_all(crew.settle(reaching, afresh=False))
-        kept, alike, other = (number(self.ways[way]) for way in (Way.KEPT, Way.REPLAYED, Way.FRESH))
-        result = f"{kept} runs enter no change, {alike} replay alike, {other} do not"
-        self._rungs.end(
-            "replay", "no run in the cache fits" if len(unknown) == len(runs) else result
-        )
-        return sorted(settled.run for settled in left) + unknown
+        A refuted proof does not end the runs, or the verdict would depend on which is faster.
+        """
+        bench, campaign = self._bench, self._campaign
 
-    def _make_afresh(self, crew: Crew, runs: Sequence[RunName]) -> None:
-        before = self._campaign.runs
-        self._count_all(crew.settle(runs, afresh=True))
-        made = counted(self._campaign.runs - before, "fresh run")
-        self._rungs.end(
-            "runs", f"{made}; {'the last' if self._campaign.failure else 'none'} diverges"
-        )
+        def work(seed: int) -> SeedResult:
+            return bench.settle_seed(seed, campaign.nodes_of(seed), bench.settle)
 
-    def _count_all(self, results: Iterable[Settled]) -> list[Settled]:
-        """Up to the first failure. Returns those without an outcome."""
-        left = []
-        for settled in results:
-            if settled.outcome is None:
-                left.append(settled)
-                continue
-            self._count(settled)
-            if self._prover is not None:
-                self._see_proof(self._prover.poll())
-            if self.has_failed:
-                break
-        return left
+        due = [seed for seed, found in known.items() if not _is_complete(found)]
+        with closing(campaign.in_workers(work, due)) as results:
+            for seed in [*known]:
+                found = known[seed] if _is_complete(known[seed]) else next(results, None)
+                if found is None or not _is_complete(found):
+                    return found is None
+                del known[seed]
+                for probes, seen in zip(bench.probes, found.sightings, strict=True):
+                    probes.learn(seen)
+                for settled in found.runs:
+                    self._count(settled, seed)
+                if self._has_failing_run:
+                    break
+                if self._prover is not None:
+                    self._see_proof(self._prover.poll())
+        return True
 
-    def _count(self, settled: Settled) -> None:
+    def _end_runs(self) -> None:
+        campaign, kept, alike = self._campaign, self.ways[Way.KEPT], self.ways[Way.REPLAYED]
+        result = f"{number(kept)} runs enter no change, {number(alike)} replay alike"
+        self._rungs.end("replay", result if kept or alike else "no run in the cache fits")
+        made = counted(self.ways[Way.FRESH], "fresh run")
+        self._rungs.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
+
+    def _count(self, settled: Settled, seed: int) -> None:
         assert settled.outcome is not None, "the run is settled"
         behaviour, extent = self.behaviour, self.behaviour.extent
-        self._campaign.count(settled.outcome, settled.run.seed)
+        self._campaign.count(settled.outcome, seed)
         self._campaign.seconds = self._rungs.seconds
         self.ways[settled.way] += 1
         behaviour.differing += settled.differing
@@ -179,3 +172,7 @@ class Ladder:
         if proof.status is not Status.STOPPED:
             self._prover = None
             self._rungs.end("proof", proof.status.value)
+
+
+def _is_complete(found: SeedResult) -> bool:
+    return found.runs[-1].outcome is not None

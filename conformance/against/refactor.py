@@ -136,9 +136,11 @@ class Refactor(Judged):
             return "unchanged"
         if self.campaign.failure is not None:
             return "diverges"
+        if self.must_be_same and self.behaviour.differing:
+            return "differs"
         if self.proof.status is Status.REFUTED:
             return "refuted"
-        if self.must_be_same and (self.behaviour.differing or self.changed_defaults):
+        if self.must_be_same and self.changed_defaults:
             return "differs"
         return "inconclusive" if self.objection else "conforms"
 

@@ -21,7 +21,7 @@ from ionian.conformance.scenarios.quorums import Weighted
 from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
-from ionian.impl.host.host import CommandLog, Host, StateMachine
+from ionian.impl.host.host import CommandLog, Host
 
 T = TypeVar("T")
 
@@ -86,9 +86,7 @@ class OldCode:
         parts = {self.old_name(name): self.rebuilt(part) for name, part in fields_of(value).items()}
         return make(**parts)
 
-    def hosts(
-        self, play: Play, ids: tuple[int, ...], machine: Callable[[], StateMachine]
-    ) -> Mapping[int, Host]:
+    def hosts(self, play: Play, ids: tuple[int, ...]) -> Mapping[int, Host]:
         """The hosts for a run, with the same settings and the same random numbers."""
         settings = {self.old_name(name): value for name, value in play.settings.items()}
         if isinstance(quorums := settings.get("quorums"), Weighted):
@@ -102,7 +100,7 @@ class OldCode:
         with_ids = type("WithIds", (self._simulated,), {"ids": ids})
         voters = len(ids) - sum(spares.values())
         cluster = with_ids(play.make.protocol, voters, settings, **spares)
-        found: Mapping[int, Host] = cluster.hosts(play.seed, machine)
+        found: Mapping[int, Host] = cluster.hosts(play.seed, CommandLog)
         return relaxed(found, play.seed) if is_lax else found
 
 
@@ -125,7 +123,6 @@ class Twins:
             nothing to compare.
         play: The settings and the seed of the run.
         end: Called once, if the run cannot be compared any further.
-        machine: Creates an empty state machine.
     """
 
     def __init__(
@@ -134,7 +131,6 @@ class Twins:
         hosts: Mapping[int, Host],
         play: Play,
         end: Callable[[Difference | Obstacle], None],
-        machine: Callable[[], StateMachine] = CommandLog,
     ) -> None:
         self._old, self._hosts, self._on_end = old, hosts, end
         self._twins: Mapping[int, Host] = {}
@@ -142,7 +138,7 @@ class Twins:
         """Each message with its twin, by its id. The entry keeps that id in use."""
         self._new_limit = ""
         try:
-            self._twins = old.hosts(play, tuple(hosts), machine) if hosts else {}
+            self._twins = old.hosts(play, tuple(hosts)) if hosts else {}
         except Exception as error:
             end(Obstacle(f"the old code does not start: {type(error).__name__}: {error}"))
 

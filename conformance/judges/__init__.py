@@ -25,5 +25,6 @@ then does not serve its clients is stuck. This test stands in for liveness prope
 The judge is that of `impl/progress_judge`. `world.py` has the faults, `subject.py` lets time pass
 in them, and `driven.py` lists what that needs of a cluster.
 
-What is found is a record of `violation.py`. `describe.py` puts events in words, `views.py` nodes.
+What is found is a record of `violation.py`. `describe.py` puts events in words, `views.py` nodes,
+and `elections.py` their timeouts.
 """

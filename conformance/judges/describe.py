@@ -8,7 +8,8 @@ from dataclasses import fields
 from typing import Any
 
 from ionian.impl.host import events
-from ionian.impl.paxos import Ballot
+from ionian.impl.multi_paxos.log import Vote
+from ionian.impl.paxos import Ballot, Proposal
 from ionian.impl.raft import Entries, Members, Snapshot
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.latency import SECOND
@@ -16,19 +17,9 @@ from ionian.model_check.shared.words.wording import abridged, listed
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
-_OF_PAXOS = ("ballot", "first_slot", "last_slot", "commit_index")
-_SHORT = (
-    "term",
-    "entries",
-    "leader_commit",
-    "snapshot",
-    "pre_vote",
-    "read_round",
-    "until",
-    *_OF_PAXOS,
-)
-"""The fields of a short description, where they have a value."""
-_ALWAYS = ("success", "vote_granted", "value", "own")
+_MINOR = ("prev_log_index", "prev_log_term", "hint_index", "hint_term", "context")
+"""A short description leaves these fields out, and those without a value."""
+_ALWAYS = ("success", "vote_granted", "value", "highest_vote", "votes", "own")
 """It has these also without a value. Only `own` tells a user's messages of kind `other` apart."""
 
 
@@ -74,7 +65,7 @@ def describe_message(m: Any, *, short: bool = False) -> str:
     """A message with its sender and its fields; `short` keeps the few that tell most."""
     shown = [f.name for f in fields(m) if f.name not in _ADDRESS]
     if short:
-        shown = [name for name in shown if name in _ALWAYS or (name in _SHORT and getattr(m, name))]
+        shown = [f for f in shown if f in _ALWAYS or (f not in _MINOR and getattr(m, f))]
     values = ", ".join(f"{name}={_value(getattr(m, name))}" for name in shown)
     return f"{type(m).__name__}({values}) from n{m.sender}"
 
@@ -174,6 +165,12 @@ def _value(value: object) -> str:
             return f"up to {value.last_index} (term {value.last_term})"
         case Ballot():
             return describe_ballot(value)
+        case Proposal():
+            return f"{value.value!r} in {describe_ballot(value.ballot)}"
+        case Vote():
+            return f"slot {value.slot}: {value.command!r} in {describe_ballot(value.ballot)}"
+        case list():
+            return f"[{', '.join(abridged([*map(_value, value)], _MOST_NAMED))}]"
         case _:
             return repr(value)
 

@@ -59,7 +59,9 @@ class RunSubject:
         """Take on the delays and the load of a world. The judge imposes its outage."""
         self.world = replace(world, busy=world.busy and self._has_room())
         lateness = bool(world.slow_clock) + bool(world.slow_disk or world.bad_link)
-        self.promise = replace(self._promise(), is_punctual=lateness <= self.margin)
+        is_timely = not lateness and not self.world.busy and self.margin > 0
+        is_punctual = lateness <= self.margin
+        self.promise = replace(self._promise(), is_punctual=is_punctual, is_timely=is_timely)
         if self.world.busy:
             self.promise = replace(
                 self.promise, patience=min(self.promise.patience, _BUSY_PATIENCE)

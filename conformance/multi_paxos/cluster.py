@@ -67,10 +67,6 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             event.now = round(self._time * 8) / 8 + self._offsets[event.host]
         super()._handle(event)
 
-    def optional_events(self) -> dict[str, float]:
-        """Faults of clocks, and more reads."""
-        return {"disturb_clock": 5, "read": 6} if self._lease_ticks else {}
-
     def subject(self) -> RunSubject:
         """The cluster as the judge of progress sees it."""
         return _Subject(self)

@@ -14,7 +14,8 @@ from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead
 from ionian.conformance.multi_paxos.timers import RESTARTS
-from ionian.conformance.scenarios.duties import DUTIES, demand_backpressure
+from ionian.conformance.scenarios.duties import DUTIES, demand, demand_backpressure
+from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.conformance.scenarios.situations import SITUATIONS, pass_time, reboot, tell
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
@@ -248,6 +249,18 @@ def silent_followers(c: MultiPaxosCluster) -> None:
     demand_backpressure(c, "max_open_slots")
 
 
+def idle_leader(c: MultiPaxosCluster) -> None:
+    """No client writes, and a refusal of the leader's first ballot arrives again."""
+    lead(c, 2, 3)
+    lead(c, 1, 3)
+    c.redeliver(3, 1, 0)
+    for _ in range(3):
+        c.calm(2)
+        pass_time(c, [1], SETTINGS["heartbeat_ticks"])
+        rule = "A leader sends to every member at least every heartbeat_ticks."
+        demand(c, c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", rule)
+
+
 SCENARIOS = {
     3: (
         late_vote,
@@ -267,6 +280,8 @@ SCENARIOS = {
         silent_followers,
         *DUTIES,
         *LEASE_SCENARIOS,
+        *FIRST_ATTEMPTS,
+        idle_leader,
     )
 }
 """The scenarios, by the number of nodes."""
@@ -293,6 +308,9 @@ RUNS = Runs(
     situations=SITUATIONS,
     weighted=True,
     draw_features=draw_leases,
+    full_ends=4,
+    brief_runs=3,
+    undefended_runs=10,
     featured_runs=6,
     strained_runs=10,
     has_lax_callers=True,

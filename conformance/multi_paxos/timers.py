@@ -7,6 +7,8 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
   A follower stands after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a wrong
   restart is found at once.
 - With CheckQuorum, a leader that hears no quorum for two timeouts steps down.
+- Otherwise only a higher ballot deposes a leader. It never steps down within a timeout of its
+  election, or of answers from a quorum.
 """
 
 from __future__ import annotations
@@ -14,10 +16,12 @@ from __future__ import annotations
 from ionian.conformance.judges.checker import WrongEvent
 from ionian.impl.host import events
 from ionian.impl.multi_paxos import Config, Node, Role, messages
+from ionian.impl.multi_paxos.contact import ROLL_CALL
 
 MUST_NOT = "Only a ballot that no promise forbids, or a new role, delays an election."
 MUST = "A follower that has voted for its leader waits for an election timeout."
 CHECK_QUORUM = "With check_quorum, a leader steps down if it hears no quorum."
+STAYS = "A leader stays until it learns of a higher ballot, or check_quorum finds no quorum."
 
 RESTARTS = "restarts of the election timer"
 """The check that needs `_elapsed`."""
@@ -42,6 +46,8 @@ class ElectionTimer:
         self._last_ready = 0
         self._heard: dict[int, int] = {}
         """When the node last heard each other one."""
+        self._answers: dict[int, int] = {}
+        """When each last voted in its ballot, or answered its roll call."""
 
     def observe(self, event: events.Event) -> None:
         """Follow an event. Raises WrongEvent if the timer breaks a rule."""
@@ -49,11 +55,14 @@ class ElectionTimer:
             self._now += 1
         elif type(event) is events.Deliver:
             self._receive(event.message)
+        if self._role is Role.LEADER and self._node.role is not Role.LEADER:
+            self._check_step_down(event)
         role, self._promised = self._node.role, self._node.max_bal
         if role is not self._role:
             if self._role is Role.FOLLOWER:
                 self._check_election()
             self._role, self._allowed = role, self._now
+            self._answers = dict.fromkeys(self._config.members, self._now)
         elif role is Role.FOLLOWER:
             self._check_follower()
         elif role is Role.LEADER and type(event) is events.Tick:
@@ -67,12 +76,25 @@ class ElectionTimer:
 
     def _receive(self, m: messages.Message) -> None:
         self._heard[m.sender] = self._now
+        is_vote = type(m) is messages.Accepted and m.ballot == self._promised
+        if is_vote or (type(m) is messages.VotedUpTo and m.context == ROLL_CALL):
+            self._answers[m.sender] = self._now
         if isinstance(m, _OF_LEADERS):
             if self._promised is None or m.ballot >= self._promised:
                 self._allowed = self._now
         # A candidate that hears nobody repeats its request for ever, so only the first counts.
         elif self._node.max_bal != self._promised:
             self._allowed = self._now
+
+    def _check_step_down(self, event: events.Event) -> None:
+        config, m = self._config, getattr(event, "message", None)
+        ballot = getattr(m, "promised", None) or getattr(m, "ballot", None)
+        if ballot is not None and ballot > self._promised:
+            return
+        heard = [n for n, time in self._answers.items() if self._now - time < config.election_ticks]
+        if not config.check_quorum or config.is_quorum(frozenset([config.id, *heard])):
+            why = "it has just heard a quorum" if config.check_quorum else "check_quorum is off"
+            raise WrongEvent(f"{self._name} steps down, but {why}", STAYS)
 
     def _check_election(self) -> None:
         waited, least = self._now - self._required, self._config.election_ticks

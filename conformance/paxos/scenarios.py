@@ -11,7 +11,8 @@ from typing import Any
 
 from ionian.conformance.judges.ending import World
 from ionian.conformance.paxos.cluster import PaxosCluster
-from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.first_attempt import within
+from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.conformance.scenarios.situations import answer, reboot, rest
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
@@ -80,7 +81,26 @@ def empty_value(c: PaxosCluster) -> None:
     c.recover()
 
 
-SCENARIOS = {3: (two_votes, ballot_before_a_restart, lost_promises, empty_value)}
+@with_settings(retry_ticks=5, backoff_ticks=3)
+def one_retry_is_enough(c: PaxosCluster) -> None:
+    """A proposer's requests are lost once. Another proposer is refused once, by a high ballot."""
+    for _ in range(9):
+        reboot(c, 3)
+        c.propose(3)
+        ask(c, 3, 2)
+    c.crash(3)
+    c.propose(1)
+    within(c, 3 + 2, lambda: c.hosts[1].node.chosen, "n1's second ballot did not succeed", 8)
+    c.restart(3)
+    c.propose(3)
+    c.work(3)
+    c.isolate(3)
+    within(c, 5 + 2, lambda: c.hosts[3].node.chosen, "n3 did not repair a loss", 8)
+
+
+SCENARIOS = {
+    3: (two_votes, ballot_before_a_restart, lost_promises, empty_value, one_retry_is_enough)
+}
 """The scenarios, by the number of nodes."""
 
 

@@ -48,7 +48,7 @@ of `Config` are checked after each event. A promise binds even where the spec al
 must send its heartbeats.
 
 `translation.py` translates messages, and `reasons.py` says why an event is wrong. `cluster.py`,
-`scenarios.py` and `situations.py` make the runs, with `routes/` from the explorer and drifting
+`scenarios.py`, `first_attempt.py` and `situations.py` make the runs, with `routes/` and drifting
 `clocks.py`. `subject.py` serves the judge of progress. In `rivalries.py` logs diverge, and
 a node also gets messages that Raft allows but the code does not choose (`offers.py`). `asides.py`
 tells the checker of these, and of refused calls. `storage.py` tests a user's storage, with

@@ -183,11 +183,6 @@ class RaftCluster(cluster.ScriptedCluster):
         self._observe(asides.Offer(message.sender, [message]))
         self._send([message])
 
-    def optional_events(self) -> dict[str, float]:
-        """Changes of members, and faults of clocks."""
-        changes = {"reconfigure": 7.0} if self._config.dynamic_members else {}
-        return changes | ({"disturb_clock": 5, "read": 6} if self._config.lease_ticks else {})
-
     # --- Members
 
     def change_members(

@@ -1,4 +1,4 @@
-"""Short runs in which a node crashes at some stage of a change of members.
+"""The action `interrupt_changes`: a node crashes at some stage of a change of members.
 
 A stage lasts only one round of messages, so a crash at a random moment nearly always misses it.
 """
@@ -10,8 +10,8 @@ from random import Random
 from ionian.conformance.judges.ending import World, leader_of
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.mapping import members_of
-from ionian.conformance.scenarios.situations import rest, settle
-from ionian.conformance.scenarios.strains import ROUNDS, reach_next_stage
+from ionian.conformance.scenarios.leader_changes import ROUNDS, reach_next_stage
+from ionian.conformance.scenarios.situations import rest
 from ionian.impl.progress_judge.operator import draw_members
 
 _CHANGES = 3
@@ -19,7 +19,6 @@ _CHANGES = 3
 
 def interrupt_changes(c: RaftCluster, random: Random) -> None:
     """Ask for some changes, and interrupt each. Raises Stuck if the cluster does not recover."""
-    settle(c)
     for _ in range(_CHANGES):
         leader = leader_of(c)
         if leader is None:

@@ -1,4 +1,4 @@
-"""Short runs in which logs diverge, as in Figure 8 of the paper, while one disk is slow.
+"""The action `diverge_logs`: logs diverge, as in Figure 8 of the paper, beside a slow disk.
 
 Leaders follow each other, and former ones return. Their entries reach few nodes, so logs differ in
 several terms, and sometimes by thousands of entries. One node hears all of these leaders, but none
@@ -12,7 +12,7 @@ from random import Random
 
 from ionian.conformance.judges.ending import bare_majority
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.schedules import Action, Player
+from ionian.conformance.scenarios.actions import Action, Player
 from ionian.conformance.scenarios.situations import reboot, rest
 
 _ELECTIONS = 3
@@ -24,7 +24,7 @@ _ROOM = 100
 
 
 class Rivalry:
-    """Makes the events of one such run."""
+    """Makes the events of one such action."""
 
     def __init__(self, cluster: RaftCluster, random: Random) -> None:
         self._cluster = cluster

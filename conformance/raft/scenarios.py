@@ -11,6 +11,7 @@ from typing import Any
 from ionian.conformance.judges.ending import World
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.duties import DUTIES
+from ionian.conformance.raft.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.raft.interruptions import interrupt_changes
 from ionian.conformance.raft.rivalries import Rivalry
 from ionian.conformance.raft.routes.follow import stored_routes
@@ -267,6 +268,7 @@ SCENARIOS = {
         old_entries_with_a_new_commit_index,
         longest_log_has_an_old_term,
         *DUTIES[3],
+        *FIRST_ATTEMPTS,
     ),
     5: (read_in_a_minority, acknowledgement_of_replaced_entries, *DUTIES[5]),
 }
@@ -307,11 +309,11 @@ RUNS = Runs(
     optional_checks=OPTIONAL_CHECKS,
     draw_features=draw_features,
     proof="deployed-raft",
-    strained_runs=10,
+    strained_runs=9,
     has_lax_callers=True,
-    full_ends=7,
-    full_seeds=7,
-    brief_runs=3,
+    full_ends=6,
+    brief_runs=2,
+    undefended_runs=1,
     rivalry=lambda cluster, random: Rivalry(cluster, random).play(),
     interruption=interrupt_changes,
 )

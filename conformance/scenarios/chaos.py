@@ -1,22 +1,17 @@
-"""Random runs in which anything may happen at any time, and a recorder for simulated runs."""
+"""Draws single events: anything may happen at any time."""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterator, Sequence
-from contextlib import contextmanager
+from collections import Counter
+from collections.abc import Callable, Sequence
 from itertools import accumulate
 from random import Random
 from typing import Any, TypeAlias
 
-from ionian.conformance.judges.checker import RefinementChecker
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.echoes import echo
 from ionian.conformance.scenarios.limits import limits_of
-from ionian.conformance.scenarios.play import Move
 from ionian.conformance.scenarios.swarm import varied
-from ionian.impl.host import events
-from ionian.impl.host.host import Host
 
 _NEEDED = ("message", "write", "tick", "propose")
 """Without one of these kinds of events, nothing would happen. The others are off in some runs."""
@@ -83,6 +78,11 @@ class Chaos:
         for name in limits_of(self.cluster.package()):
             if self.random.random() < 0.5:
                 self.cluster.limit(name, self.random.choice(_LIMITS))
+
+    def events(self, count: int) -> None:
+        """Make so many events happen."""
+        for _ in range(count):
+            self.event()
 
     def event(self) -> None:
         """Make one more event happen."""
@@ -161,74 +161,3 @@ class Chaos:
         # A minority, perhaps with a leader.
         company = self.random.sample(others, self.random.randint(0, max(0, (len(others) - 1) // 2)))
         self._apart = frozenset() if self._apart else frozenset((n, *company))
-
-
-class Recorder:
-    """Records a run of the simulator as method calls of a ScriptedCluster.
-
-    In this form, the run can be shortened.
-    """
-
-    def __init__(self, checker: RefinementChecker, hosts: Collection[Host] = ()) -> None:
-        self._hosts = hosts
-        self.checker = checker
-        self._events: list[events.Event] = []
-
-    def __call__(self, event: events.Event) -> None:
-        """Record an event and check the state after it."""
-        self._events.append(event)
-        self.checker(event)
-
-    @contextmanager
-    def noting_errors(self) -> Iterator[None]:
-        """Also record the event in which a node raises the error that ends the run."""
-        failed: dict[Exception, events.Event] = {}
-
-        def note(event: events.Event, error: Exception) -> None:
-            failed.clear()
-            failed[error] = event
-
-        for host in self._hosts:
-            host.on_failure = note
-        try:
-            yield
-        except Exception as error:
-            if error in failed:
-                self._events.append(failed[error])
-            raise
-
-    def moves(self) -> list[Move]:
-        """The calls. A message that never arrives stays on its link."""
-        last = {
-            id(event.message): event for event in self._events if isinstance(event, events.Deliver)
-        }
-        links, moves = defaultdict[tuple[int, int], list[int]](list), list[Move]()
-        for event in self._events:
-            for m in getattr(event, "messages", ()):
-                links[m.sender, m.receiver].append(id(m))
-            if isinstance(event, events.Deliver):
-                m = event.message
-                waiting, again = links[m.sender, m.receiver], last[id(m)] is not event
-                moves.append(("deliver", m.sender, m.receiver, waiting.index(id(m)), again))
-                waiting.remove(id(m))
-                if again:
-                    waiting.append(id(m))
-            else:
-                moves.append(_call(event))
-        return moves
-
-
-def _call(event: events.Event) -> Move:
-    """The method of ScriptedCluster that causes an event, and its arguments."""
-    match event:
-        case events.BeginWrite():
-            return ("begin", event.host)
-        case events.FinishWrite():
-            return ("finish", event.host)
-        case events.Compact():
-            return ("compact", event.host)
-        case events.ReportSnapshot():
-            return ("report", event.host, event.follower, event.delivered)
-        case _:
-            arguments = [getattr(event, name) for name in event.__match_args__]
-            return (type(event).__name__.lower(), *arguments)

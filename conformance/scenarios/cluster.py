@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from itertools import product
 from random import Random
 from typing import Any, ClassVar
 
+from ionian.conformance.judges.elections import Elections
 from ionian.conformance.judges.ending import PATIENCE, Stuck, World, demand_progress, draw_world
 from ionian.conformance.judges.subject import RunSubject
 from ionian.conformance.scenarios.lax import Advance, LaxCaller, relaxed
@@ -82,6 +84,7 @@ class ScriptedCluster:
         """The same messages, for each link."""
         self.writing: set[int] = set()
         """The nodes whose disk write has not finished."""
+        self.elections = Elections()
         self.requests = 0
         """The number of commands and reads so far."""
         self.refusal: Exception | None = None
@@ -116,7 +119,14 @@ class ScriptedCluster:
 
     def optional_events(self) -> dict[str, float]:
         """More `weights`, for what the settings turn on."""
-        return {}
+        return self.events_for(self._settings)
+
+    @classmethod
+    def events_for(cls, settings: Mapping[str, Any]) -> dict[str, float]:
+        """The optional events of a cluster with these settings."""
+        changes = "spares" in settings or settings.get("dynamic_members")
+        clocks = {"disturb_clock": 5.0, "read": 6.0} if settings.get("lease_ticks") else {}
+        return ({"reconfigure": 7.0} if changes else {}) | clocks
 
     def stage(self, n: int) -> Hashable:
         """How far a node is in a task of several stages; None if it has no such task."""
@@ -163,6 +173,7 @@ class ScriptedCluster:
         if self.hosts[n].node is not None:
             self._note("tick", n)
             self._handle(events.Tick(n))
+            self.elections.tick(n, self.role(n), self.hosts[n].node)
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives; by default a new one. Returns whether the node accepts it."""
@@ -319,15 +330,18 @@ class ScriptedCluster:
         for _ in range(rounds):
             for n in group:
                 self.work(n)
-            for sender in group:
-                for receiver in group:
-                    position = 0
-                    for message in list(self.links[sender, receiver]):
-                        if type(message) in waiting:
-                            position += 1
-                        else:
-                            self.deliver(sender, receiver, position)
-                            self.arrived(message, True)
+            self.carry(group, lambda message: type(message) in waiting)
+
+    def carry(self, group: Sequence[int], is_held: Callable[[Any], bool]) -> None:
+        """The messages within a group arrive, except those that are held on their links."""
+        for link in product(group, group):
+            position = 0
+            for message in list(self.links[link]):
+                if is_held(message):
+                    position += 1
+                else:
+                    self.deliver(*link, position)
+                    self.arrived(message, True)
 
     def recover(self, world: World | None = None) -> bool:
         """End the faults of the run, except those of a world.
@@ -341,7 +355,8 @@ class ScriptedCluster:
         noted = len(self.moves)
         try:
             return self._serves(world)
-        except Stuck:
+        except Stuck as stuck:
+            stuck.timeouts = str(self.elections or "")
             del self.moves[noted:]
             self._note("recover", world)
             raise

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
-from dataclasses import dataclass, field
+from collections.abc import Callable, Hashable, Mapping
+from dataclasses import dataclass, field, replace
 
+from ionian.conformance.scenarios.generator import Schedule
 from ionian.conformance.scenarios.play import Play
 
 
@@ -19,6 +20,7 @@ class Failure:
         length: How many events the run had when the failure was found.
         minimal: Whether the run is known to need each of its events.
         duty: Of a BrokenDuty: the function that makes the run and demands the duty.
+        global_state: A value outside the nodes on which the run may depend, if there is one.
     """
 
     error: Exception
@@ -26,6 +28,7 @@ class Failure:
     length: int
     minimal: bool = False
     duty: Callable[..., None] | None = None
+    global_state: str = ""
 
     def as_code(self) -> str:
         """Python that raises the error again."""
@@ -42,6 +45,7 @@ class Outcome:
         failure: The first run that fails, if there is one.
         runs: The number of runs.
         covered: How often each kind of event, each situation and each kind of step happened.
+        states: Of a single run: the way to each of its abstract states.
     """
 
     events: int
@@ -49,6 +53,15 @@ class Outcome:
     failure: Failure | None = None
     runs: int = 1
     covered: Counter[str] = field(default_factory=Counter)
+    states: Mapping[Hashable, Schedule] = field(default_factory=dict, repr=False)
+
+    def portable(self) -> Outcome:
+        """A copy for another process, which must repeat a failure to get its live objects."""
+        if self.failure is None:
+            return replace(self, states={})
+        error = RuntimeError(f"{self.failure.error} (in a worker; it could not be repeated)")
+        failure = Failure(error, replace(self.failure.play, moves=[]), 0)
+        return replace(self, failure=failure, states={})
 
     def __add__(self, other: Outcome) -> Outcome:
         covered = self.covered + other.covered

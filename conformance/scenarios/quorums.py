@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from functools import cached_property
 from itertools import combinations
 from random import Random
 from types import ModuleType
@@ -21,10 +22,11 @@ class Weighted:
     """For the nodes 1, 2 and so on."""
     listed: bool = False
     """Whether the implementation gets a list of the quorums instead of the weights."""
-    _is_quorum: QuorumSystem = field(init=False, compare=False)
 
-    def __post_init__(self) -> None:
-        object.__setattr__(self, "_is_quorum", self.made_by(quorums))
+    @cached_property
+    def _is_quorum(self) -> QuorumSystem:
+        """This calls the implementation, so it must happen within a run, and not when planning."""
+        return self.made_by(quorums)
 
     def __reduce__(self) -> tuple[object, ...]:
         return Weighted, (self.weights, self.listed)

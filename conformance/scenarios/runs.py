@@ -4,62 +4,59 @@ from __future__ import annotations
 
 import gc
 import traceback
+import typing
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
+from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cached_property, partial
 from random import Random
-from typing import Any, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from ionian.conformance.judges.checker import RefinementChecker
-from ionian.conformance.judges.ending import World, bare_majority, draw_strain
 from ionian.conformance.judges.violation import BrokenDuty
-from ionian.conformance.scenarios.chaos import Chaos, Recorder, Situation
+from ionian.conformance.scenarios.actions import ACTIONS, ActionKind, Player, situation_kind
+from ionian.conformance.scenarios.chaos import Situation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.generator import (
+    IMPATIENT,
+    Corpus,
+    Ending,
+    Focus,
+    Schedule,
+    abstract_state,
+    draw_action,
+    draw_focused,
+    draw_kinds,
+    weights_of,
+)
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.play import Play
 from ionian.conformance.scenarios.quorums import draw_quorums
-from ionian.conformance.scenarios.schedules import Guide, Player, Route
-from ionian.conformance.scenarios.situations import settle
-from ionian.conformance.scenarios.strains import strand_leaders
-from ionian.conformance.scenarios.successions import IMPATIENT, Successions
 from ionian.conformance.scenarios.two_clusters import two_clusters
-from ionian.impl.host.events import Event
-from ionian.impl.simulation.cluster import SimulatedCluster
-from ionian.impl.simulation.nemesis import draw_faults
-from ionian.impl.simulation.simulation import Simulation
+from ionian.former.names.methods import former_method
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import IonianError, shown_place
 
-CHAOTIC_EVENTS = 2_000
-SIMULATED_TIME = 1_000_000
-"""Microseconds of virtual time."""
 _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
-_REPEATED_SIZES = (2, 5, 7, 8)
-"""By default, these early seeds have a size of cluster that an earlier one had."""
-_BRIEF = 5
-"""The number of brief runs of a seed."""
-_BRIEF_EVENTS = 1_000
 SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
-GUIDED = "guided runs"
 ROUTED = "runs from the explorer"
 STRAINED = "runs with lasting faults"
-_AFTER_A_ROUTE = 10
-"""The number of random actions at the end of a route."""
-_FEATURED = 12
-"""The number of runs of a seed with optional features."""
-_RIVALRIES = 25
-"""The number of runs of a seed in which logs diverge. Under five nodes, they rarely can."""
-_INTERRUPTIONS = 8
-"""Those with interrupted changes of members. They are for small clusters, which need each node."""
-_MORE_ACTIONS = {"silence": 1, "poll": 2}
-"""Further actions of the longer ones (`schedules.Player`), and how often each is drawn."""
+_VARIATIONS = (Ending.FULL, Ending.BARE_MAJORITY, Ending.NONE, Ending.NONE)
+"""The ending of each run of a seed that continues from a rare state."""
+_CONTINUATION = 10
+"""The number of actions after such a state, or after a route."""
+_LONGEST_WAY = 600
+"""A state that takes more events is too expensive to return to."""
+_ANY = Focus("propose", 1)
 
+Planned: TypeAlias = "partial[Outcome]"
+"""A method of `Runs` with its arguments, which determine the run."""
 Scenario: TypeAlias = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""
 _own_settings: dict[Scenario, Mapping[str, Any]] = {}
@@ -73,6 +70,21 @@ def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
         return scenario
 
     return note
+
+
+class Route(typing.Protocol):
+    """A behaviour of the spec that a cluster can follow."""
+
+    @property
+    def nodes(self) -> int:
+        """The fewest nodes that it needs."""
+
+    @property
+    def settings(self) -> Mapping[str, object]:
+        """The settings that it needs."""
+
+    def follow(self, cluster: Any, random: Random) -> None:
+        """Cause the events of its steps, as far as the nodes go along."""
 
 
 @dataclass
@@ -92,27 +104,24 @@ class Runs:
         draw_settings: Draws the settings of a run, as in the implementation's Config.
         scenarios: Scripted runs, by the number of nodes; part of seeds 0 and 1.
         scenario_settings: The settings of the scenarios.
-        workload: What the clients of the simulator do.
-        situations: Events that belong together. They happen in random runs, and in short runs of
-            their own.
+        situations: Events that belong together. Each is a kind of action.
         weighted: Whether the implementation accepts other quorum systems than majorities.
-        guided_runs: Has no effect. Programs for earlier releases give it.
         make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
         beliefs: What the checker compares if the nodes show it.
         draw_features: Draws settings that turn optional features on, for a number of nodes.
         proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
-        full_ends: In later seeds, one of so many situations ends with a full recovery.
-        brief_runs: The number of brief runs of a seed.
-        rivalry: Makes the events of a short run in which logs diverge.
-        interruption: Makes those of one in which changes of members are interrupted.
+        full_ends: For each full ending, so many pairs of runs end with one command.
+        brief_runs: The number of runs of a seed that focus on single events.
+        rivalry: Makes the events of the action `diverge_logs`.
+        interruption: Makes the events of the action `interrupt_changes`.
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
         clock_bound: The setting that says how wrong the clocks of leases may be.
-        featured_runs: The number of runs of a seed with optional features. In half as many further
-            ones, leaders follow each other quickly.
+        featured_runs: The number of runs of a seed that mix all small actions.
         strained_runs: The number of runs of a seed whose faults never end.
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
-        full_seeds: Of the later seeds, one of so many has the simulated and the brief runs.
+        undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
+        workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
     cluster: type[ScriptedCluster]
@@ -130,15 +139,16 @@ class Runs:
     draw_features: Callable[[Random, int], dict[str, Any]] | None = None
     proof: str = ""
     full_ends: int = 2
-    brief_runs: int = _BRIEF
+    brief_runs: int = 5
     optional_checks: Mapping[str, str] = field(default_factory=dict)
     rivalry: Callable[[Any, Random], None] | None = None
     interruption: Callable[[Any, Random], None] | None = None
     clock_bound: str = "max_drift"
-    featured_runs: int = _FEATURED
+    featured_runs: int = 8
     strained_runs: int = 0
     has_lax_callers: bool = False
     full_seeds: int = 1
+    undefended_runs: int = 0
 
     @property
     def name(self) -> str:
@@ -159,14 +169,22 @@ class Runs:
 
     def run(self, seed: int, nodes: int) -> Outcome:
         """The runs of one seed, up to the first that fails."""
-        total = Outcome(0, 0, runs=0)
-        for planned in self.plan(seed, nodes):
-            total += self.make(planned)
+        return sum(self.outcomes(seed, nodes, self.make), Outcome(0, 0, runs=0))
+
+    def outcomes(
+        self, seed: int, nodes: int, make: Callable[[Planned], Outcome | None]
+    ) -> Iterator[Outcome]:
+        """The outcome of each of these runs. `make` gives it, or None to end the seed early."""
+        corpus = Corpus()
+        for planned in self.plan(seed, nodes, corpus):
+            outcome = make(planned)
             # A finished run is a cycle of garbage, and is cheapest to free while it is young.
             gc.collect(0)
-            if total.failure is not None:
-                break
-        return total
+            if outcome is not None:
+                yield outcome
+            if outcome is None or outcome.failure is not None:
+                return
+            corpus.add(outcome.states)
 
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """One run of `plan`."""
@@ -185,41 +203,91 @@ class Runs:
             _refuse_unreadable(error)
             raise _NoStart(Failure(error, play, 0)) from error
 
-    def plan(self, seed: int, nodes: int) -> Iterator[Callable[[], Outcome]]:
-        """The runs of a seed, not yet made. None depends on those before it."""
+    # --- Planning
 
-        def some(run: Callable[[int, int, int], Outcome], count: int) -> list[partial[Outcome]]:
-            return [partial(run, number, seed, nodes) for number in range(count)]
-
+    def plan(self, seed: int, nodes: int, corpus: Corpus | None = None) -> Iterator[Planned]:
+        """The runs of a seed, not yet made. The last ones vary what the corpus holds by then."""
         for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
             yield partial(self.scenario, happens, nodes)
         if not self.make_node:  # a user's Raft has no settings
             yield partial(self.beside_another_cluster, seed, nodes)
-        if nodes > 1:
-            yield from some(self.situation, len(self.situations))
         for number, route in enumerate(self.routes):
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
                 yield partial(self.routed, number, seed, nodes)
-        yield partial(self.chaos, seed, nodes)
-        if nodes > 2:
-            yield from some(self.strained, self.strained_runs)
-        if self.rivalry is not None and nodes > 2:
-            yield from some(self.rivalries, _RIVALRIES if nodes >= 5 else 2)
-        if self.interruption is not None and 1 < nodes < 5:
-            yield from some(self.interruptions, _INTERRUPTIONS)
-        if self.draw_features is not None:
-            yield from some(self.featured, self.featured_runs)
-            if nodes > 2:
-                yield from some(self.successions, self.featured_runs // 2)
-        if seed > 9 and seed % self.full_seeds != 0:
-            return
-        if not self.make_node:  # the simulator runs only Ionian's own implementations
-            yield partial(self.simulation, seed, nodes)
-        # Brief runs end with one command. To let a cluster recover fully takes longer than the run,
-        # so many of these reach more states of the spec.
-        for number in range(self.brief_runs):
-            name = f"brief run {number} of {seed}"
-            yield partial(self._random_run, name, seed, nodes, _BRIEF_EVENTS, brief=True)
+        random = Random(f"plan of {seed}")
+        focuses = [f for f in self.focuses(nodes) for _ in range(int(f.runs + random.random()))]
+        for focus in random.sample(focuses, len(focuses)):
+            yield partial(self.generated, self.draw(random, focus, nodes))
+        for ending in _VARIATIONS:
+            start = (corpus and corpus.rare(random)) or self.draw_start(random, nodes)
+            yield partial(self.generated, self._continued(random, start, ending))
+
+    @cached_property
+    def actions(self) -> dict[str, ActionKind]:
+        """The table of actions, with the rows of this implementation."""
+        table = ACTIONS | {happens.__name__: situation_kind(happens) for happens in self.situations}
+        if diverge := self.rivalry:
+            table["diverge_logs"] = ActionKind(lambda p: diverge(p.c, p.random), fewest_nodes=3)
+        if interrupt := self.interruption:
+            kind = ActionKind(lambda p: interrupt(p.c, p.random), 0, "reconfigure", fewest_nodes=2)
+            table["interrupt_changes"] = kind
+        return table
+
+    def focuses(self, nodes: int) -> list[Focus]:
+        """How a seed divides its random runs among the kinds of action."""
+
+        def impatient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            # Lasting faults are only survivable with the defaults, such as CheckQuorum.
+            return drawn if self.make_node else random.choice([{}, {}, drawn]) | IMPATIENT
+
+        def undefended(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            return {**self.scenario_settings} if random.random() < 0.7 else drawn | IMPATIENT
+
+        def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            return drawn | IMPATIENT | {"spares": random.randrange(nodes)}
+
+        brief = (Ending.BARE_MAJORITY, Ending.ALL_NODES)
+        mostly_brief = (Ending.FULL, *brief * self.full_ends)
+        faulty = (Ending.BARE_MAJORITY, Ending.OUTAGE, Ending.NONE)
+        outages = (Ending.OUTAGE, Ending.OUTAGE, Ending.OUTAGE, Ending.FULL_OUTAGE)
+        mixed = self.featured_runs if self.draw_features else 0
+        short = partial(Focus, others=(0, 0, 0, 1), endings=(Ending.NONE,))
+        leaders = partial(short, "change_leader", features=0.7, settings=impatient)
+        changing = partial(short, features=0, settings=with_spares)
+        diverging = partial(short, "diverge_logs", features=0, settings=undefended, settled=0)
+        found = [
+            *(Focus(happens.__name__, 1, endings=mostly_brief) for happens in self.situations),
+            changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
+            Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, settled=0.3),
+            Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),
+            leaders(self.strained_runs, (0, 1, 2, 2, 3), endings=outages),
+            leaders(0.8 * mixed, (5,), features=1),
+            leaders(self.undefended_runs, (8,), features=0, settings=undefended, settled=0),
+            diverging(25 if nodes >= 5 else 2),  # the logs of fewer nodes rarely can
+            changing("interrupt_changes", 6 if nodes < 5 else 0),
+        ]
+        possible = [name for name, kind in self.actions.items() if kind.fewest_nodes <= nodes]
+        return [focus for focus in found if focus.kind in possible]
+
+    def draw(self, random: Random, focus: Focus, nodes: int) -> Schedule:
+        """A new schedule."""
+        start = self.draw_start(random, nodes, focus)
+        return draw_focused(random, focus, weights_of(self.actions, self.cluster, start), start)
+
+    def draw_start(self, random: Random, nodes: int, focus: Focus = _ANY) -> Schedule:
+        """A schedule with random settings and no actions."""
+        settings = focus.settings(random, self._settings(random, nodes))
+        if self.draw_features is not None and random.random() < focus.features:
+            # The first voters must be enough for the action.
+            settings |= self.draw_features(
+                random, nodes + 1 - self.actions[focus.kind].fewest_nodes
+            )
+        return Schedule(nodes, random.randrange(1000), settings | self._caller(random))
+
+    def _continued(self, random: Random, start: Schedule, ending: Ending) -> Schedule:
+        kinds = draw_kinds(random, weights_of(self.actions, self.cluster, start), _CONTINUATION)
+        more = [draw_action(random, kind, start.nodes) for kind in kinds]
+        return replace(start, actions=(*start.actions, *more), ending=ending)
 
     def _settings(self, random: Random, nodes: int) -> dict[str, Any]:
         """Random settings of a run, with a quorum system if the implementation has a choice."""
@@ -227,10 +295,10 @@ class Runs:
         quorums = draw_quorums(random, nodes) if self.weighted else None
         return settings if quorums is None else {**settings, "quorums": quorums}
 
-    def _caller(self, name: str) -> dict[str, bool]:
-        """The setting for the callers of the run with this name."""
-        is_lax = self.has_lax_callers and Random(f"callers of {name}").random() < 1 / 3
-        return {"lax": True} if is_lax else {}
+    def _caller(self, random: Random) -> dict[str, bool]:
+        return {"lax": True} if self.has_lax_callers and random.random() < 1 / 3 else {}
+
+    # --- Running
 
     def cluster_for(self, scenario: Scenario, nodes: int) -> ScriptedCluster:
         """A new cluster with the settings of a scenario."""
@@ -256,214 +324,39 @@ class Runs:
             return outcome
         return replace(outcome, failure=replace(outcome.failure, duty=two_clusters))
 
-    def situation(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run with one of the situations.
-
-        Once each size of cluster has had them all, many end briefly.
-        """
-        brief = seed > 9 and (number + seed) % self.full_ends != 1
-        brief |= seed in _REPEATED_SIZES and (number + seed) % 2 == 0
-        name = f"situation {number} of {seed}"
-        return self._random_run(name, seed, nodes, situation=self.situations[number], brief=brief)
-
-    def chaos(self, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
-        """A run in which anything may happen at any time.
-
-        At its end the faults stop, and the cluster must serve clients again.
-        """
-        return self._random_run(f"chaos {seed}", seed, nodes, count)
-
-    def _random_run(
-        self,
-        name: str,
-        seed: int,
-        nodes: int,
-        count: int = 0,
-        *,
-        situation: Situation | None = None,
-        brief: bool = False,
-    ) -> Outcome:
-        """Run `count` random events, or a situation in a cluster at rest.
-
-        Sometimes another situation comes first. The name seeds the choices.
-        """
-        random = Random(name)
-        cluster = self._start(nodes, seed, **self._settings(random, nodes), **self._caller(name))
-        chaos = Chaos(cluster, random, self.situations)
-
-        def go() -> None:
-            chaos.lower_limits()
-            if situation is not None:
-                settle(cluster)
-                if random.random() < 0.5:
-                    chaos.situation()
-                chaos.situation(situation)
-            for _ in range(count):
-                chaos.event()
-            chaos.happened[UNDECIDED] += not cluster.recover(
-                bare_majority(random, cluster) if brief else None
-            )
-
-        return self._followed(go, cluster.checker, cluster.play, chaos.happened)
-
-    def guided(
-        self,
-        guide: Guide,
-        nodes: int,
-        world: Callable[[Random, ScriptedCluster], World] | None = None,
-    ) -> Outcome:
-        """The run of a guide's next schedule, for programs of 0.3.0."""
-        schedule, covered = guide.draw(), Counter([GUIDED])
-        c = self._start(nodes, schedule.seed, **self._settings(Random(schedule.seed), nodes))
-
-        def go() -> None:
-            player, states = Player(c), []
-            for action in schedule:
-                player.play(action)
-                states.append(tuple(sorted((c.role(n), n in c.writing) for n in c.hosts)))
-            guide.learn(schedule, states)
-            if world is not None:
-                covered[UNDECIDED] += not c.recover(world(Random(len(c.moves)), c))
-
-        return self._followed(go, c.checker, c.play, covered)
-
-    def featured(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A run with optional features, in which large actions and single events take turns."""
-        assert self.draw_features is not None, "the implementation has optional features"
-        random = Random(f"features {number} of {seed}")
-        settings = self._settings(random, nodes) | self.draw_features(random, nodes)
-        settings |= self._caller(f"features {number} of {seed}")
-        cluster = self._start(nodes, random.randrange(1000), **settings)
-        chaos = Chaos(cluster, random, self.situations)
-        guide = Guide(self.cluster, nodes, random, cluster.optional_events() | _MORE_ACTIONS)
-
-        def go() -> None:
-            chaos.lower_limits()
-            settle(cluster)
-            player = Player(cluster)
-            between = random.choice([0, 0, 5, 20])
-            for action in guide.draw():
-                if random.random() < 0.3:
-                    player.try_next_stage(action, random)
-                player.play(action)
-                for _ in range(between):
-                    chaos.event()
-            world = bare_majority(random, cluster) if number else None
-            chaos.happened[UNDECIDED] += not cluster.recover(world)
-
-        return self._followed(go, cluster.checker, cluster.play, chaos.happened)
-
-    def successions(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run with optional features, in which each leader leaves unfinished work."""
-        assert self.draw_features is not None, "the implementation has optional features"
-        random = Random(f"successions {number} of {seed}")
-        settings = self._settings(random, nodes) | IMPATIENT
-        settings |= self.draw_features(random, nodes)
-        if "spares" in settings:  # the first voters must be able to lose their leader
-            settings["spares"] = min(settings["spares"], nodes - 3)
-        settings |= self._caller(f"successions {number} of {seed}")
-        cluster = self._start(nodes, random.randrange(1000), **settings)
-        return self._followed(Successions(cluster, random).play, cluster.checker, cluster.play)
-
-    def strained(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A run with the default defences, in which all but a quorum stays broken."""
-        name = f"strain {number} of {seed}"
-        random = Random(name)
-        if self.draw_features is None:
-            settings = self._settings(random, nodes)
-        else:
-            settings = IMPATIENT | self._caller(name)
-            settings |= self.draw_features(random, nodes) if number % 3 != 2 else {}
-        if "spares" in settings:  # the first voters must be able to lose one
-            settings["spares"] = random.randint(nodes > 3, nodes - 3)
-        cluster = self._start(nodes, random.randrange(1000), **settings)
-        covered = Counter([STRAINED])
-
-        def go() -> None:
-            strand_leaders(cluster, random)
-            world = draw_strain(random, cluster)
-            if number % 2 == 1:  # most hard starts show in the first command, which is cheap
-                world = replace(world, brief=True, same_members=True)
-            covered[UNDECIDED] += not cluster.recover(world)
-
-        return self._followed(go, cluster.checker, cluster.play, covered)
-
-    def rivalries(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run in which leaders replace each other's entries, while one disk is slow."""
-        rivalry = self.rivalry
-        assert rivalry is not None, "the implementation has such runs"
-        random = Random(f"rivalry {number} of {seed}")
-        settings = self._settings(random, nodes) | IMPATIENT
-        if random.random() < 0.7:  # bursts and quick elections need the defaults, and no defences
-            settings = {**self.scenario_settings}
-        settings |= self._caller(f"rivalry {number} of {seed}")
-        cluster = self._start(nodes, random.randrange(1000), **settings)
-
-        def go() -> None:
-            Chaos(cluster, random).lower_limits()
-            rivalry(cluster, random)
-
-        return self._followed(go, cluster.checker, cluster.play)
-
-    def interruptions(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A short run in which nodes crash within changes of members."""
-        assert self.interruption is not None, "the implementation has such runs"
-        random = Random(f"interruption {number} of {seed}")
-        settings = self._settings(random, nodes) | IMPATIENT | {"spares": random.randrange(nodes)}
-        cluster = self._start(nodes, random.randrange(1000), **settings)
-        go = partial(self.interruption, cluster, random)
-        return self._followed(go, cluster.checker, cluster.play)
-
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
-        """A run that follows one of the routes, and goes on with random actions."""
-        route = self.routes[number]
-        random = Random(f"route {number} of {seed}")
-        cluster = self._start(nodes, seed, **{**self._settings(random, nodes), **route.settings})
-        covered = Counter([ROUTED])
+        """A run that follows one of the routes, and continues with random actions."""
+        route, random = self.routes[number], Random(f"route {number} of {seed}")
+        start = Schedule(nodes, seed, {**self._settings(random, nodes), **route.settings})
+        schedule = self._continued(random, start, Ending.BARE_MAJORITY)
+        outcome = self.generated(schedule, lambda cluster: route.follow(cluster, random))
+        return outcome + Outcome(0, 0, runs=0, covered=Counter([ROUTED]))
+
+    def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
+        """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""
+        cluster = self._start(schedule.nodes, schedule.seed, **deepcopy(schedule.settings))
+        player, spec = Player(cluster, self.actions, schedule.seed), cluster.checker.run
+        states: dict[Hashable, Schedule] = {}
 
         def go() -> None:
-            route.follow(cluster, random)
-            player = Player(cluster)
-            guide = Guide(self.cluster, nodes, random, cluster.optional_events())
-            for action in guide.draw()[:_AFTER_A_ROUTE]:
+            prologue(cluster)
+            for count, action in enumerate(schedule.actions, 1):
+                before = spec.length
                 player.play(action)
-            covered[UNDECIDED] += not cluster.recover(bare_majority(random, cluster))
+                if spec.length > before and cluster.calls + cluster.requests < _LONGEST_WAY:
+                    way = replace(schedule, actions=schedule.actions[:count])
+                    states.setdefault((spec.actions[-1], abstract_state(cluster)), way)
+            player.happened[STRAINED] += schedule.ending.is_outage
+            player.happened[UNDECIDED] += not schedule.ending.check(cluster, player.random)
 
-        return self._followed(go, cluster.checker, cluster.play, covered)
+        outcome = self._followed(go, cluster.checker, cluster.play, player.happened)
+        return replace(outcome, states=states)
 
-    def simulation(self, seed: int, nodes: int) -> Outcome:
-        """A run of the simulator, with faults and clients."""
-        settings = self._settings(Random(f"settings of {seed}"), nodes)
-        cluster = SimulatedCluster(self.cluster.protocol, nodes, settings)
+    if not TYPE_CHECKING:
 
-        def observe(event: Event) -> None:
-            recorder(event)
-
-        simulation = Simulation(
-            cluster,
-            self.workload,
-            draw_faults(seed, cluster.ids, SIMULATED_TIME),
-            seed=seed,
-            observer=observe,
-        )
-        recorder = Recorder(self.cluster.checker_class(simulation.hosts), simulation.hosts.values())
-        simulation.strict = True
-
-        def go() -> None:
-            with recorder.noting_errors():
-                simulation.run(SIMULATED_TIME)
-
-        def play() -> Play:
-            return Play(self.cluster, nodes, seed, settings, recorder.moves())
-
-        self.watch(simulation, play)
-        return self._followed(go, recorder.checker, play)
-
-    def watch(self, simulation: Simulation, play: Callable[[], Play]) -> None:
-        """Let a subclass observe a run of the simulator, before it begins.
-
-        Such a run has no ScriptedCluster that the subclass could extend.
-        """
+        def __getattr__(self, name: str) -> object:
+            """The kinds of run of earlier releases, such as `guided`."""
+            return former_method(self, name)
 
     @staticmethod
     def _followed(

@@ -14,6 +14,8 @@ ever: nodes are down, links are cut in one direction or in both, a change of mem
 Any other transfer or change must not stop the commands. While the members change, a quorum must be
 one of the committed configuration, and of each later one that its own nodes hold.
 
+If no message is lost or slow and no node fails, a transfer succeeds at the first attempt.
+
 Some options give a part of this up. `Promise` has a field for each such part.
 
 - `promise.py`: faults that last, and under which of them service is promised.

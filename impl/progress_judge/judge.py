@@ -36,6 +36,8 @@ class Stuck(Exception):
     def __init__(self, wait: str, nodes: Sequence[str] = (), since: Sequence[str] = ()) -> None:
         super().__init__(wait)
         self.nodes, self.since = nodes, since
+        self.timeouts = ""
+        """After many failed elections: the last timeouts of each node, in words."""
 
 
 class Judge:
@@ -141,7 +143,7 @@ class Judge:
         return leads
 
     async def demand_transfer(self) -> None:
-        """Another voter of the connected quorum leads, if the judge asks again and again."""
+        """Another voter of the connected quorum leads. Only faults excuse a second attempt."""
         if not self.subject.promise.transfers:
             return
         leader = (await self.demand_leader()).node
@@ -150,6 +152,9 @@ class Judge:
             return
         target = min(others)
         self._next_transfer = 0
+        is_whole = self.outage == Outage() and len(self.served()) == len(self.subject.nodes)
+        if is_whole and self.subject.promise.is_timely:
+            await self._demand_first_transfer(leader, target)
 
         def missing(leader: int) -> str:
             if leader == target or target not in self.subject.members(leader).voters:
@@ -159,13 +164,25 @@ class Judge:
 
         await self.until(missing)
 
+    async def _demand_first_transfer(self, leader: int, target: int) -> None:
+        self._try_transfer([target])
+        for _ in range(self.subject.promise.election_ticks):
+            await self.tick()
+            if (leads := self.leadership()) and leads.node == target:
+                return
+        raise self.stuck(f"no message was lost, but n{leader}'s transfer to n{target} failed")
+
     async def demand_lasting_leader(self) -> None:
         """The leader that has just committed a command outlasts the longest election timeout."""
         s = self.subject
         is_shielded = s.promise.bears_cuts or self.outage.is_clean_around(self.quorum(), s.nodes)
         if not is_shielded or not s.promise.is_punctual:
             return
+        before = self.leadership()
         await self.demand_commands()
+        if self.leadership() != before:
+            # A rival whose timeout has ended in the same tick may still win this election.
+            await self.demand_commands()
         leads = await self.demand_leader()
         for _ in range(2 * s.promise.election_ticks + 1):
             await self.tick()

@@ -39,6 +39,8 @@ class Promise:
     changes: bool = False
     single_changes: bool = False
     """Whether a change can only add or remove one voter."""
+    is_timely: bool = False
+    """Whether an election takes less than a tick. Without an outage, no retry is then needed."""
 
 
 @dataclass(frozen=True)

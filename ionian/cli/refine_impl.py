@@ -6,6 +6,7 @@ The two are compared event by event, in many seeded runs.
 from __future__ import annotations
 
 import gc
+import os
 import sys
 from collections.abc import Sequence
 from functools import partial
@@ -44,6 +45,7 @@ from ionian.report.page import write_recording
 from ionian.report.printing import console, put, verdict_line
 from ionian.report.recording import Recording
 
+_MOST_WORKERS = 256
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
 _RAREST = 3
@@ -99,6 +101,12 @@ class _Command(click.Command):
     help="Number of nodes.  [default: 1 to 7, mixed]",
 )
 @click.option(
+    "--workers",
+    type=click.IntRange(1, _MOST_WORKERS),
+    metavar="N",
+    help="Run N seeds at once.  [default: one for each core; 1 for your own Raft]",
+)
+@click.option(
     "--progress",
     is_flag=True,
     help="For your own Raft: demand service and a lasting leader while links stay cut.",
@@ -124,6 +132,7 @@ def refine_impl(
     seeds: int,
     seed: int | None,
     nodes: int | None,
+    workers: int | None,
     progress: bool,
     skeleton: bool,
     full: bool,
@@ -147,7 +156,7 @@ def refine_impl(
 
     \b
     ionian refine impl raft --against HEAD           checks your uncommitted change
-    ionian refine impl raft                          takes a few minutes
+    ionian refine impl raft                          takes about a minute
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
     Exit status: 0 conforms or unchanged, 1 diverges, refuted or differs, 2 usage error, 3
@@ -161,7 +170,9 @@ def refine_impl(
     if watch:
         return _watch(name)
     _collect_garbage_rarely()
-    campaign = Campaign(find_implementation(name, progress), nodes)
+    if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
+        workers = os.cpu_count() or 1
+    campaign = Campaign(find_implementation(name, progress), nodes, workers=workers)
     chosen = range(seeds) if seed is None else [seed]
     refactor = None
     if against is not None:

@@ -7,6 +7,7 @@ Help hides these names; docs/upgrading.md lists them.
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
 - `json_keys.py`: former keys in the files of `--json`.
+- `runs.py`, `simulated_runs.py`: the separate kinds of run of `refine impl`.
 - `latency.py`, `native.py`, `suggestion.py`: what three former modules held.
 """
 

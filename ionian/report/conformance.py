@@ -123,6 +123,9 @@ def print_failure(
             f"{summary_of(failure.duty.__doc__ or '')}",
             0,
         )
+    if failure.global_state:
+        put(out, f"All clusters of this seed share {failure.global_state}.", 0)
+        most_events = min(most_events, _FEWEST_EVENTS)
     if full:
         _print_code(out, failure)
     elif failure.play.moves:
@@ -224,7 +227,9 @@ def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
     """
     _section(out, "The nodes then:", error.nodes)
     out.print()
-    if not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
+    if error.timeouts:  # the timers are a likelier cause than any single event
+        put(out, f"{error.timeouts}.", 0)
+    elif not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
         put(out, f"The cluster could recover until this event: {play.effects()[decisive]}.", 0)
     put(out, f"{capitalized(name_nodes(str(error)))}.", 0, style="bold")
 

@@ -13,7 +13,8 @@ def names_after(text):
 
 
 def test_the_members_change():
-    names = names_after(outside("raft-core.md", "A storage of your own"))
+    page = outside("raft-core.md", "A storage of your own")
+    names = names_after(page.replace(section("raft-core.md", "Test on a faulty cluster"), ""))
     assert names["members"].voters == (2, 3, 4)
 
 

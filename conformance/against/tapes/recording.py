@@ -56,7 +56,7 @@ class Recording:
         self.inside |= self._take_marks()
         return make(hosts)
 
-    def begin(self, hosts: Mapping[int, Host], play: Play, *, is_simulated: bool) -> None:
+    def begin(self, hosts: Mapping[int, Host], play: Play) -> None:
         """The hosts have started. A run with several clusters cannot be replayed."""
         self._clusters += 1
         self._script = None
@@ -66,7 +66,7 @@ class Recording:
             except _UNPICKLABLE:
                 return
             first = self._states.first
-            self._script = Script(play.nodes, play.seed, play.settings, is_simulated, first)
+            self._script = Script(play.nodes, play.seed, play.settings, first)
 
     def limit(self, name: str, value: int) -> None:
         """The run makes a limit small."""

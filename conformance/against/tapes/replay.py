@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import partial
-
 from ionian.conformance.against.behaviour import Behaviour
 from ionian.conformance.against.tapes.states import States
 from ionian.conformance.against.tapes.tape import Call, Limit, Marks, Script
@@ -14,11 +11,7 @@ from ionian.conformance.scenarios.limits import limits_restored, set_limit
 from ionian.conformance.scenarios.play import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.host.events import Deliver, Event
-from ionian.impl.host.host import CommandLog, StateMachine
 from ionian.impl.raft import MemoryStorage
-from ionian.impl.simulation.cluster import SimulatedCluster
-from ionian.impl.simulation.machines import Sessions
-from ionian.impl.simulation.workload import OBJECTS
 
 
 class Replay:
@@ -29,22 +22,16 @@ class Replay:
     ) -> None:
         self._script, self._behaviour, self._package = script, behaviour, runs.cluster.package()
         play = Play(runs.cluster, script.nodes, script.seed, script.settings)
-        machine: Callable[[], StateMachine] = CommandLog
-        if script.is_simulated:
-            machine = partial(Sessions, OBJECTS[runs.workload.object])
-            simulated = SimulatedCluster(runs.cluster.protocol, play.nodes, play.settings)
-            self._hosts, has_features = simulated.hosts(play.seed, machine), False
-        else:
-            with hurried():
-                cluster = play.cluster()
-            self._hosts, has_features = dict(cluster.hosts), bool(cluster.optional_events())
+        with hurried():
+            cluster = play.cluster()
+        self._hosts = dict(cluster.hosts)
         for probes in behaviour.probes:
-            probes.begin_run(has_features)
+            probes.begin_run(has_features=bool(cluster.optional_events()))
         for host in self._hosts.values():
             self._observer, host.observer = host.observer, None
         self._states = States(self._hosts, modules)
         self._is_alike = self._states.first == script.first
-        self._twins = behaviour.twins(self._hosts, play, self._end, machine)
+        self._twins = behaviour.twins(self._hosts, play, self._end)
         self._sent: list[object] = []
 
     def _end(self, _: object) -> None:

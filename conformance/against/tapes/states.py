@@ -22,7 +22,6 @@ from typing import Any, get_origin
 
 from ionian.impl.host import Host
 from ionian.impl.host.events import Event
-from ionian.impl.simulation.workload import OBJECTS
 
 _OF_THE_RUN = ("observer", "on_failure", "completed", "answered")
 """The run sets the first two, and may empty the other two."""
@@ -120,12 +119,7 @@ def _classes(modules: tuple[str, ...]) -> list[type]:
 def _constants(modules: tuple[str, ...]) -> list[object]:
     """Their names would be most of each pickle."""
     enums: list[Any] = [kind for kind in _classes(modules) if isinstance(kind, EnumType)]
-    return [
-        deque,
-        *OBJECTS.values(),
-        *_classes(modules),
-        *(member for enum in enums for member in enum),
-    ]
+    return [deque, *_classes(modules), *(member for enum in enums for member in enum)]
 
 
 @cache

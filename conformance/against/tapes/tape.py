@@ -64,7 +64,6 @@ class Script:
     nodes: int
     seed: int
     settings: dict[str, Any]
-    is_simulated: bool
     first: int
     last: int = 0
     """These two are checksums of all hosts."""

@@ -15,7 +15,8 @@ Voters and next voters stand, until the configuration without them is committed
 (`candidates.py`). The timer of any other node is free, but that node must not stand.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
-a quorum within one timeout stays. Without CheckQuorum, it always stays.
+a quorum within one timeout stays. Its election counts, and so does a refusal of its entries.
+Without CheckQuorum, it always stays.
 A leader whose removal is committed steps down within two timeouts.
 """
 
@@ -70,7 +71,7 @@ class ElectionTimer:
         """When the node first heard its leader since its last Ready."""
         self._messages: dict[int, int] = {}
         """When it last heard each node."""
-        self._acknowledgements: dict[int, int] = {}
+        self._answers: dict[int, int] = {}
         self._told_removal = (0, 0)
         """The term and the index of the latest entry at which a peer has called it no member."""
         self.use(change)
@@ -132,8 +133,8 @@ class ElectionTimer:
         if m.term != self._node.current_term:
             return
         self._messages[m.sender] = self._now
-        if type(m) is messages.AppendReply and m.success:
-            self._acknowledgements[m.sender] = self._now
+        if type(m) is messages.AppendReply and (m.success or m.prev_log_index):
+            self._answers[m.sender] = self._now
         elif type(m) in _OF_LEADERS:
             self._allowed = self._now
             if self._heard is None and type(m) in _APPENDS:
@@ -148,9 +149,9 @@ class ElectionTimer:
         node = self._node
         role, term, _ = self._standing
         message = event.message if type(event) is events.Deliver else None
-        if role is Role.LEADER and type(event) is events.Tick:
+        if role is Role.LEADER and (type(event) is events.Tick or node.current_term == term):
             self._check_step_down()
-        self._acknowledgements.clear()
+        self._answers = dict.fromkeys(self._members.nodes, self._now)
         if node.role in _STANDING and (node.role is not role or type(event) is events.Tick):
             self._check_election(event, role, term)
             self._require("stood for election")
@@ -185,7 +186,7 @@ class ElectionTimer:
         stays_voter = self._config.id in self._members.voters
         if stays_voter and not self._config.check_quorum:
             raise WrongEvent(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
-        if stays_voter and self._has_heard(self._acknowledgements, self._shortest):
+        if stays_voter and self._has_heard(self._answers, self._shortest):
             wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
             raise WrongEvent(wrong, CHECK_QUORUM)
 

@@ -140,6 +140,13 @@ class Watch:
             self.flow.tick()
             if self._host.writing is None and not self._host.has_work():
                 self.flow.check_heartbeats(self._change.members.nodes)
+        elif type(event) is events.Transfer:
+            self.flow.successors.add(event.target)
+        if event.host not in self._change.members.voters:  # a removed leader chooses by itself
+            self.flow.successors.update(self._change.members.voters)
+        # A leader at rest has queued no TimeoutNow.
+        if self.flow.successors and (self._host.writing is not None or self._host.has_work()):
+            self.flow.compare_successors(self._view.last_index)
 
     def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
         changes = self._rules.changes

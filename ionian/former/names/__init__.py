@@ -2,6 +2,7 @@
 
 - `modules.py`: the present name of each module, and of each name that has left its module.
 - `dissolved.py`: the same for modules that have no single successor.
+- `methods.py`: the former methods of `Runs`.
 - `lookup.py`: finds a former name in these tables when a program asks a module for it.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.
 - `hidden.py`: refuses an alias if the user has such a module, but Python does not find it.

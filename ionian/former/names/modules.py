@@ -257,7 +257,12 @@ RENAMED = {
     ),
     "ionian.conformance.raft.steps": {"Guide": ":RaftSearch", "Happening": ":NodeEvent"},
     "ionian.conformance.scenarios.cluster": {"Cluster": ":ScriptedCluster"},
-    "ionian.conformance.scenarios.runs": {"BY_HAND": ":SCRIPTED"},
+    "ionian.conformance.scenarios.runs": {
+        "BY_HAND": ":SCRIPTED",
+        **_from("ionian.former.runs", "CHAOTIC_EVENTS GUIDED"),
+        **_from("ionian.former.simulated_runs", "SIMULATED_TIME"),
+    },
+    "ionian.conformance.scenarios.chaos": _from("ionian.former.simulated_runs", "Recorder"),
     "ionian.former.suggestion": {
         **_from("ionian.model_check.infer.candidates.houdini", "Houdini"),
         **_from("ionian.model_check.infer.candidates.sifting", "explore with_templates"),

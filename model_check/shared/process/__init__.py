@@ -1,6 +1,7 @@
 """What a command needs from the operating system.
 
 - `workers.py`: shares the jobs of a proof among processes.
+- `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
 - `progress.py`, `interrupts.py`, `deadline.py`: the line of progress, and two ways to end early.
 - `files.py`, `cache_folder.py`: output files, and the place of the cache.
 - `extras.py`: the command that installs an optional part of Ionian.

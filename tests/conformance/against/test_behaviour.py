@@ -73,11 +73,11 @@ def test_a_difference_is_shortened_and_can_be_repeated():
     assert type(names["c"].sent[-1]).__name__ == "Nack"
 
 
-def test_the_runs_of_the_simulator_are_compared():
+def test_generated_runs_are_compared():
     behaviour, runs = compared(
         "paxos", ("Proposal(m.ballot, m.value))", "Proposal(m.ballot, b''))")
     )
-    runs.simulation(0, 3)
+    runs.featured(0, 0, 3)
     assert behaviour.examples[0].difference.contrast.old.endswith("value=b''))")
 
 

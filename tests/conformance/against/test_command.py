@@ -296,3 +296,30 @@ def test_a_changed_default_is_named_and_fails_same(repository):
     assert found.status == 1
     assert "changed default in Config: max_batch_bytes from 1048576 to 1073741824" in found.text
     assert "DIFFERS" in found.text
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("file", "old", "new"),
+    [
+        (PROPOSER, "self._adopt(votes) if votes else self._value", "self._value"),
+        ("impl/paxos/quorums.py", "if n in present) > total", "if n in present) > 0"),
+        # Only a function changes, so a replay is the first to write to the class.
+        (
+            PROPOSER,
+            "self._refusals += 1",
+            "self._refusals = Phase.all = getattr(Phase, 'all', 0) + 1; assert Phase.all < 20",
+        ),
+    ],
+)
+def test_with_a_warm_cache_both_commands_report_the_same_run(repository, tmp_path, file, old, new):
+    def result(options):
+        repository.ionian(f"refine impl paxos --seeds 5 --json {tmp_path / 'r.json'} {options}")
+        found = json.loads((tmp_path / "r.json").read_text())
+        return [found.get(key) for key in ("verdict", "seed", "runs", "events")]
+
+    assert result("--against HEAD")[0] == "conforms"
+    repository.edit(file, old, new)
+    plain = result("--workers 1")
+    assert plain[0] == "diverges"
+    assert result("--against HEAD --workers 3") == plain

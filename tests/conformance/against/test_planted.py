@@ -1,11 +1,12 @@
 """The tapes of the correct code hide no planted mistake."""
 
-from functools import cache
+from functools import cache, partial
 
 import pytest
 
-from ionian.conformance.against.bench import Bench, RunName, Way
+from ionian.conformance.against.bench import Bench, Way
 from ionian.conformance.against.revision import Revision, read_working_tree
+from ionian.conformance.against.tapes.shared import Shared
 from ionian.conformance.against.versions import Versions, root
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
 from ionian.folders import path_of
@@ -27,15 +28,6 @@ def benches_of(tmp_path_factory):
         yield benches
 
 
-def runs_of(name):
-    campaign = Campaign(IMPLEMENTATIONS[name])
-    for seed in range(SEEDS):
-        nodes = campaign.nodes_of(seed)
-        yield from (
-            RunName(seed, nodes, k) for k, _ in enumerate(campaign.subject.plan(seed, nodes))
-        )
-
-
 def take_as_edited(bench, function):
     """A planted mistake changes no file, so no digest shows it."""
     name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
@@ -46,17 +38,9 @@ def take_as_edited(bench, function):
     bench.runs_its_files = True
 
 
-def outcomes(mutant, correct, wrong):
-    take_as_edited(wrong, mutant.find())
-    for run in runs_of(mutant.package):
-        if correct.recall(run).way is Way.UNKNOWN:
-            correct.settle(run, afresh=True)
-            assert correct.recall(run).way is Way.KEPT
-        with mutant.in_place():
-            found = (
-                wrong.settle(run, afresh=False).outcome or wrong.settle(run, afresh=True).outcome
-            )
-        yield found
+def first_failure(outcomes):
+    failures = ((k, o.events, str(o.failure.error)) for k, o in enumerate(outcomes) if o.failure)
+    return next(failures, None)
 
 
 @pytest.mark.planted
@@ -67,5 +51,27 @@ def outcomes(mutant, correct, wrong):
         for m in everyone()
     ],
 )
-def test_a_planted_mistake_is_found_with_a_full_cache(mutant, benches_of):
-    assert any(outcome.failure for outcome in outcomes(mutant, *benches_of(mutant.package)))
+def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, benches_of):
+    correct, wrong = benches_of(mutant.package)
+    take_as_edited(wrong, mutant.find())
+    runs = IMPLEMENTATIONS[mutant.package]
+
+    def plain(run):
+        with mutant.in_place():
+            return runs.make(run)
+
+    def cached(run):
+        own = partial(getattr(correct.watched, run.func.__name__), *run.args)
+        correct.settle(own)
+        assert correct.recall(own).way is Way.KEPT
+        with mutant.in_place():
+            wrong._shared = Shared(wrong._versions.modules)  # the mutant is no global state
+            return wrong.settle(run).outcome
+
+    for seed in range(SEEDS):
+        nodes = Campaign(runs).nodes_of(seed)
+        expected = first_failure(runs.outcomes(seed, nodes, plain))
+        assert first_failure(wrong.watched.outcomes(seed, nodes, cached)) == expected
+        if expected:
+            return
+    pytest.fail("the mutant survives")

@@ -13,8 +13,7 @@ from types import ModuleType
 import pytest
 
 from ionian.conformance.against.behaviour import Behaviour
-from ionian.conformance.against.bench import Bench, RunName, Way
-from ionian.conformance.against.crew import Crew
+from ionian.conformance.against.bench import Bench, Way, name_of
 from ionian.conformance.against.revision import Revision, read_working_tree
 from ionian.conformance.against.tapes.cache import Cache
 from ionian.conformance.against.tapes.replay import Replay
@@ -39,9 +38,24 @@ def versions_of(name):
     return Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
 
 
+def first_run(bench):
+    return next(run for run in bench.watched.plan(2, 3) if run.func.__name__ == "generated")
+
+
+def record(versions):
+    bench = Bench(versions)
+    bench.settle(first_run(bench))
+    return bench
+
+
+def way_of(versions):
+    bench = Bench(versions)
+    return bench.recall(first_run(bench)).way
+
+
 def replays_alike(name, bench, run, mistake=None):
     versions = versions_of(name)
-    script = pickle.loads(zlib.decompress(bench.cache.find(run, Tape).script))
+    script = pickle.loads(zlib.decompress(bench.cache.find(name_of(run), Tape).script))
     behaviour = Behaviour(versions.old_code, has_twins=False)
     with mistake.in_place() if mistake else nullcontext():
         return Replay(script, versions.runs, behaviour, versions.modules).is_alike(-1)
@@ -51,19 +65,18 @@ def replays_alike(name, bench, run, mistake=None):
 def test_the_same_code_replays_alike_after_every_event(name):
     """This fails if the judge, or a kind of run, changes a host between its events."""
     bench = Bench(versions_of(name))
-    kinds = {run.func.__name__: k for k, run in enumerate(IMPLEMENTATIONS[name].plan(2, 3))}
-    for kind, position in kinds.items():
-        if kind not in ("chaos", "beside_another_cluster"):
-            run = RunName(2, 3, position)
-            fresh = bench.settle(run, afresh=True)
-            assert replays_alike(name, bench, run), kind
-            kept = bench.recall(run)
-            assert (kept.way, kept.outcome) == (Way.KEPT, fresh.outcome)
+    _, *runs = bench.watched.plan(2, 3)  # the first has two clusters
+    kinds = {getattr(run.args[0], "actions", ["route"])[-1][0]: run for run in runs}
+    for kind, run in kinds.items():
+        fresh = bench.settle(run)
+        assert replays_alike(name, bench, run), kind
+        kept = bench.recall(run)
+        assert (kept.way, kept.outcome) == (Way.KEPT, fresh.outcome)
 
 
 def test_a_replay_sees_a_field_that_no_output_shows():
-    bench, run = Bench(versions_of("raft")), RunName(2, 3, 1)
-    bench.settle(run, afresh=True)
+    bench = record(versions_of("raft"))
+    run = first_run(bench)
     assert replays_alike("raft", bench, run)
     hidden = setting("votes", lambda node: node.votes | {9: False} if node.leader else node.votes)
     assert not replays_alike("raft", bench, run, Replacement("", "core.Raft.advance", hidden))
@@ -155,48 +168,47 @@ def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
     ],
 )
 def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, value, monkeypatch):
-    versions, run = versions_of("raft"), RunName(2, 3, 1)
+    versions = versions_of("raft")
     with monkeypatch.context() as earlier:
         earlier.setattr(name, value)
-        Bench(versions).settle(run, afresh=True)
-    assert Bench(versions).recall(run).way is Way.UNKNOWN
+        record(versions)
+    assert way_of(versions) is Way.UNKNOWN
 
 
 def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
-    versions, run = versions_of("paxos"), RunName(2, 3, 1)
-    Bench(versions).settle(run, afresh=True)
-    assert Bench(versions).recall(run).way is Way.KEPT
+    versions = versions_of("paxos")
+    record(versions)
+    assert way_of(versions) is Way.KEPT
     for files, file, content in [
         (versions.judge, "spec/paxos.py", b""),
         (versions.new.trees, "impl/paxos/ballot.py", ast.parse("from helpers import majority")),
     ]:
         with monkeypatch.context() as changed:
             changed.setitem(files, file, content)
-            assert Bench(versions).recall(run).way is Way.UNKNOWN
+            assert way_of(versions) is Way.UNKNOWN
 
 
 def test_no_tape_speaks_for_a_replaced_function():
-    versions, run = versions_of("raft"), RunName(2, 3, 1)
-    Bench(versions).settle(run, afresh=True)
+    versions = versions_of("raft")
+    record(versions)
     with Replacement("any", "core.Raft.tick", print).in_place():
-        assert Bench(versions).recall(run).way is Way.UNKNOWN
+        assert way_of(versions) is Way.UNKNOWN
 
 
-@pytest.mark.parametrize("dies", [False, True])
-def test_helpers_change_no_result(dies, monkeypatch):
-    monkeypatch.setattr(os, "cpu_count", lambda: 2)
-    versions = versions_of("paxos")
-    bench = Bench(versions)
-    crew, runs = Crew(versions, bench), [RunName(seed, 1, 2) for seed in range(2, 8)]
-    crew._start()
-    try:
-        (helper,) = crew._helpers
-        helper.process.kill() if dies else helper.pipe.poll(None)
-        found = {settled.run: settled.outcome for settled in crew.settle(runs, afresh=True)}
-        assert dies or crew._helpers == [helper]
-    finally:
-        crew.stop()
-    assert found == {run: bench.settle(run, afresh=True).outcome for run in runs}
+def test_recordings_lead_to_the_same_runs_as_the_plain_command():
+    """The last runs of a seed depend on the coverage of the earlier ones."""
+    bench, plain = Bench(versions_of("paxos")), IMPLEMENTATIONS["paxos"]
+    expected = [outcome.portable() for outcome in plain.outcomes(6, 2, plain.make)]
+    for settle in (bench.settle, bench.recall):
+        assert [run.outcome for run in bench.settle_seed(6, 2, settle).runs] == expected
+
+
+def test_planning_calls_nothing_that_a_recording_would_miss(monkeypatch):
+    for name in ("weighted", "explicit"):
+        monkeypatch.delattr(f"ionian.impl.paxos.quorums.{name}")
+    names = [name_of(run) for run in IMPLEMENTATIONS["multi_paxos"].plan(0, 3)]
+    assert "weighted" in str(names)
+    assert len({*names}) == len(names)
 
 
 def test_a_damaged_or_stale_file_is_left_out(tmp_path):

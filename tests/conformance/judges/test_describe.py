@@ -110,3 +110,9 @@ def test_every_kind_of_fault_has_words():
     for kind in KINDS:
         for fault in draw_faults(3, (1, 2, 3), 10_000_000, [kind]):
             assert type(fault).__name__ not in describe_fault(fault)
+
+
+def test_a_short_promise_has_its_vote():
+    early, late = paxos.Ballot(1, 1), paxos.Ballot(2, 3)
+    promise = paxos.Promise(late, 2, 3, paxos.Proposal(early, b"x"))
+    assert "highest_vote=b'x' in (1, n1)" in describe_message(promise, short=True)

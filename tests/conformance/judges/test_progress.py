@@ -250,7 +250,7 @@ def test_the_report_names_the_event_after_which_the_cluster_could_not_recover(mo
     assert short.play.decisive() == len(short.play.moves) - 2
     report = text(short)
     assert "n1 has promised (1, n1)\n    leads (1, n1) (phase 1): promises from " in report
-    assert "The cluster could recover until this event: Promise(ballot=(1, n1)) from n" in report
+    assert "could recover until this event: Promise(ballot=(1, n1), highest_vote=None) " in report
     assert report.endswith(
         "n1 accepted a command 1,000 ticks ago, but it still does not know the chosen value.\n"
     )

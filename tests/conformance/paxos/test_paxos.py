@@ -27,6 +27,7 @@ from ionian.conformance.scenarios.chaos import Chaos
 from ionian.impl.multi_paxos.leadership import Leadership
 from ionian.impl.paxos import weighted
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
+from tests.conformance.paxos.full_comparison import compare_multi_paxos, compare_paxos
 from tests.conformance.planted.paxos_changes import (
     CORRECT_MULTI_PAXOS,
     CORRECT_PAXOS,
@@ -36,7 +37,6 @@ from tests.conformance.planted.paxos_changes import (
     proposals_made_at_the_event,
     small_batches_are_applied,
 )
-from tests.conformance.scenarios.cluster_machines import MultiPaxosMachine, PaxosMachine
 from tests.tiers import long_except
 
 
@@ -255,17 +255,19 @@ def test_an_attribute_that_the_checker_reads_is_missing():
         c.work(1)
 
 
-@pytest.mark.parametrize("machine", [PaxosMachine, MultiPaxosMachine])
-def test_what_changes_is_all_that_changes(machine):
+@pytest.mark.parametrize(
+    ("runs", "compare"), [(PAXOS_RUNS, compare_paxos), (MULTI_PAXOS_RUNS, compare_multi_paxos)]
+)
+def test_what_changes_is_all_that_changes(runs, compare):
     """The mapping in full, now and then: nothing that the comparison of what changed could have
     missed.
     """
-    cluster = machine.make(3, 1)
+    cluster = runs.cluster(3, 1)
     chaos = Chaos(cluster, Random("full"))
     for number in range(1500):
         chaos.event()
         if number % 25 == 0:
-            machine.compare_everything(cluster)
+            compare(cluster)
     assert cluster.checker.run.length > 20
 
 

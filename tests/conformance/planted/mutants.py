@@ -15,10 +15,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from tests.conformance.planted import rare_mutants as rare
+from tests.conformance.planted import reported_mutants as reported
+from tests.conformance.planted import strain_mutants as strain
 from tests.conformance.planted.lease_mutants import LEASES
-from tests.conformance.planted.paxos_mutants import MULTI_PAXOS, PAXOS
+from tests.conformance.planted.paxos_mutants import MERGED_FROM_THE_END, MULTI_PAXOS, PAXOS
 from tests.conformance.planted.planting import REPOSITORY, NotApplicable, Replacement, planted
 from tests.conformance.planted.raft_mutants import BEYOND_TRACES, MUTANTS
+from tests.conformance.planted.rule_mutants import BREAKING_RULES
 
 TABLE = Path(__file__).parent / "MUTANTS.md"
 LIMIT = 60
@@ -46,7 +50,7 @@ def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         planted(mutant, folder)
-        command = [sys.executable, "-m", "ionian", "refine", "impl", mutant.package]
+        command = [sys.executable, "-m", "ionian", "refine", "impl", mutant.package, "--workers=1"]
         # The folder comes first, so its `impl` is the one that is run.
         environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{REPOSITORY}"}
         before = _processor_seconds()
@@ -63,7 +67,7 @@ def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
         except subprocess.TimeoutExpired:
             return None
         seconds = _processor_seconds() - before
-        if found.returncode != 1:
+        if found.returncode != 1 or seconds > limit:
             return None
         result = json.loads((folder / "result.json").read_text())
         return Catch(_by(result["divergence"]), seconds, result["length"], result)
@@ -128,6 +132,16 @@ def everyone() -> list[Replacement]:
         "multi_paxos": (*MULTI_PAXOS, *LEASES),
     }
     return [replace(m, package=package) for package, mistakes in packages.items() for m in mistakes]
+
+
+def with_rare_ones() -> list[Replacement]:
+    """Those of the table, and the mutants that need a rare situation."""
+    groups = [everyone(), BREAKING_RULES, [MERGED_FROM_THE_END], *rare.OPTIONS.values()]
+    groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES]
+    groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
+    groups += [strain.LAX, strain.CANDIDATES, strain.STRAINED]
+    groups += [strain.OF_MULTI_PAXOS, strain.LAX_OF_MULTI_PAXOS]
+    return [mutant for group in groups for mutant in group]
 
 
 def named(name: str, package: str = "raft") -> Any:

@@ -347,3 +347,22 @@ MULTI_PAXOS = (
         seeing("leader", lambda node, _: node.leader or None),
     ),
 )
+
+
+def _merges_from_the_end(promise, candidacy, acceptor, votes):
+    known = candidacy._highest
+    shift = max(0, max(known, default=0) - votes[-1].slot) if votes else 0
+    for vote in votes:
+        other = known.get(vote.slot)
+        if other is None or vote.ballot > known.get(vote.slot + shift, other).ballot:
+            known[vote.slot] = vote
+    return promise(candidacy, acceptor, [])
+
+
+MERGED_FROM_THE_END = Replacement(
+    "promises are compared from their newest votes",
+    "leadership.Candidacy.promise",
+    _merges_from_the_end,
+    package="multi_paxos",
+)
+"""It needs three leaders in a row that each leave work behind."""

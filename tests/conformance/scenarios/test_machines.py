@@ -10,52 +10,89 @@ import re
 from random import Random
 
 import pytest
+from hypothesis import HealthCheck, Phase, given, settings
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
-from ionian.conformance.judges.ending import Stuck
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.judges.ending import Stuck, World
 from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.scenarios.actions import Player
+from ionian.conformance.scenarios.generator import Focus, draw_action, weights_of
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Failure
 from ionian.impl.multi_paxos import Log
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 from ionian.impl.raft.state import State
 from ionian.report.conformance import text
+from ionian.strategies import cluster_runs
+from tests.conformance.paxos.full_comparison import compare_multi_paxos, compare_paxos
 from tests.conformance.planted.planting import Replacement
-from tests.conformance.scenarios.cluster_machines import MACHINES, search
+from tests.conformance.raft.full_comparison import all_differences
+
+COMPARE = {"raft": all_differences, "paxos": compare_paxos, "multi_paxos": compare_multi_paxos}
+
+
+def search(name, runs, steps=12):
+    """The shortest failing run that is found, if there is one."""
+    clusters = []
+
+    @settings(
+        max_examples=runs,
+        deadline=None,
+        database=None,
+        phases=(Phase.generate, Phase.shrink),
+        report_multiple_bugs=False,
+        suppress_health_check=list(HealthCheck),
+    )
+    @given(cluster_runs(protocol=name, max_actions=steps))
+    def conforms(run):
+        clusters[:] = [c := run.new_cluster(IMPLEMENTATIONS[name].cluster)]
+        with limits_restored():
+            run.play(c)
+            assert not COMPARE[name](c)
+            c.recover(World())
+
+    try:
+        conforms()
+    except (RefinementViolation, Stuck) as error:
+        # Hypothesis leaves out actions; their events can be made fewer still.
+        play = clusters[0].play()
+        return shorten(Failure(error, play, len(play.moves)), IMPLEMENTATIONS[name])
+    return None
 
 
 @pytest.mark.slow
 @pytest.mark.refinement
-@pytest.mark.parametrize("name", MACHINES)
+@pytest.mark.parametrize("name", COMPARE)
 def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):
-    failure = search(MACHINES[name], budget)
+    failure = search(name, budget)
     if failure is not None:
         pytest.fail(text(failure), pytrace=False)
 
 
-@pytest.mark.parametrize("machine", MACHINES.values())
-def test_a_machine_has_a_rule_for_each_event_of_the_random_runs(machine):
+@pytest.mark.parametrize("runs", IMPLEMENTATIONS.values(), ids=lambda runs: runs.name)
+def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
     """An event is a method that notes itself. `recover` stands for many, and ends a run."""
-    source = "".join(map(inspect.getsource, machine.make.__mro__[:-1]))
+    source = "".join(map(inspect.getsource, runs.cluster.__mro__[:-1]))
     events = {*re.findall(r'self\._(?:note|request|offer)\(\(?"(\w+)"', source)} - {"recover"}
-    if machine.make.protocol == "paxos":
-        events.remove("propose_batch")  # it has no log
     assert {"tick", "propose", "crash", "limit"} <= events
-    assert [name for name in events if not hasattr(machine, name)] == []
-
-
-@pytest.mark.parametrize("name", MACHINES)
-def test_a_machine_has_each_setting_of_the_random_runs(name):
-    runs, machine, random = IMPLEMENTATIONS[name], MACHINES[name], Random(0)
-    drawn = {*runs.draw_settings(random)}
-    if runs.draw_features is not None:
-        drawn = drawn.union(*(runs.draw_features(random, 3) for _ in range(100)))
-    assert drawn.difference(machine.choices, *machine.features) == set()
+    if runs.name == "paxos":
+        events -= {"propose_batch", "limit"}  # it has no log
+    for random in map(Random, range(12)):
+        start = runs.draw_start(random, 3, Focus("propose", 1, features=0.7))
+        with runs.cluster.hurrying(), limits_restored():
+            player = Player(runs.cluster(3, **start.settings), runs.actions)
+            for kind in weights_of(runs.actions, runs.cluster, start):
+                player.play(draw_action(random, kind, 3))
+        events -= {move[0] for move in player.c.moves}
+    assert events == set()
 
 
 @pytest.mark.long
 def test_a_machine_demands_service_at_each_member():
     mistake = Replacement("a follower drops a read", "reads.handle_read_reply", lambda *_: None)
     with mistake.in_place():
-        failure = search(MACHINES["raft"], 3, steps=3)
+        failure = search("raft", 3, steps=3)
     assert failure is not None
     assert type(failure.error) is Stuck
 
@@ -83,7 +120,7 @@ def test_a_planted_mistake_is_found_and_its_run_is_short(
     name, owner, attribute, mistake, longest, monkeypatch
 ):
     monkeypatch.setattr(owner, attribute, mistake)
-    failure = search(MACHINES[name], 300)
+    failure = search(name, 300)
     assert failure is not None
     assert isinstance(failure.error, RefinementViolation)
     assert len(failure.play.moves) <= longest

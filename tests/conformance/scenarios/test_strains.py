@@ -28,14 +28,7 @@ QUICK = (LAX[3], CANDIDATES[0], STRAINED[0], OF_MULTI_PAXOS[3], LAX_OF_MULTI_PAX
 def failures(mistake):
     runs = IMPLEMENTATIONS.get(mistake.package, IMPLEMENTATIONS["raft"])
     for seed in range(SEEDS):
-        nodes = MIX[seed % len(MIX)]
-        if mistake in LAX_OF_MULTI_PAXOS:
-            yield runs.run(seed, nodes).failure
-            continue
-        for number in range(runs.strained_runs if nodes > 2 else 0):
-            yield runs.strained(number, seed, nodes).failure
-        for number in range(runs.featured_runs if mistake in LAX else 0):
-            yield runs.featured(number, seed, nodes).failure
+        yield runs.run(seed, MIX[seed % len(MIX)]).failure
 
 
 @pytest.mark.slow

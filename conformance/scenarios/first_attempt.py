@@ -1,0 +1,88 @@
+"""Scripted runs in which the first attempt must succeed, and one retry must repair one loss.
+
+The liveness check of a random run waits for 1,000 ticks, so it accepts a needless election or
+delay. Here an election timeout is many heartbeats long, and a deadline is a few heartbeats. A node
+may still postpone each message until its next tick.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.situations import rest
+
+TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
+"""In ticks."""
+timed = with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1)
+
+
+def within(
+    c: ScriptedCluster, ticks: int, is_done: Callable[[], object], what: str, hops: int = 6
+) -> None:
+    """Demand that something happens in time, while messages travel so many hops in each tick."""
+    for _ in range(ticks):
+        c.calm(hops)
+        if is_done():
+            return
+        c.call([("tick", n) for n in c.hosts])
+    late = f"{what} within {ticks} ticks, although all messages arrived in that time"
+    demand(c, False, late, "While no message is lost, the first attempt succeeds.")
+
+
+def elect_at_once(c: ScriptedCluster, n: int, losses: int = 0) -> None:
+    """A node times out before the others. It wins the first election whose requests arrive."""
+    for _ in range(losses + 1):
+        c.work(n)
+        c.isolate(n)
+        for _tick in range(2 * TIMEOUT):
+            if not c.hosts[n].has_work():
+                c.tick(n)
+    within(c, 3, lambda: "leader" in map(c.role, c.hosts), f"n{n}'s election did not succeed")
+    c.calm(4)
+
+
+def applied_by(c: ScriptedCluster, nodes: Sequence[int]) -> Callable[[], bool]:
+    """Whether some nodes have applied the command that was proposed last."""
+    command = b"command %d" % c.requests
+    return lambda: all(command in c.hosts[n].machine.commands for n in nodes)
+
+
+@timed
+def requests_need_no_retry(c: ScriptedCluster) -> None:
+    """A command and a read arrive at the leader and at a follower. Each message takes a tick."""
+    elect_at_once(c, 1)
+    for n in (1, 2):
+        c.propose(n)
+        within(c, TIMEOUT - 2, applied_by(c, rest(c)), f"n{n}'s command was not applied", hops=1)
+        c.read(n)
+        within(c, TIMEOUT - 2, c.hosts[n].answered.copy, f"n{n} did not answer a read", hops=1)
+
+
+@timed
+def one_retry_repairs_a_loss(c: ScriptedCluster) -> None:
+    """Messages are lost once: requests for votes, a command, its replies, and its commit."""
+    elect_at_once(c, 1, losses=1)
+    for group, hops in [((1, 2, 3), 0), ((1, 2, 3), 1), ((1, 2, 3), 2), *[((1, 2), 4)] * 2]:
+        c.propose(1)
+        c.talk(group, hops)
+        c.call([("work", n) for n in group])
+        c.isolate(1)
+        within(c, DEADLINE, applied_by(c, rest(c)), "n1 did not repair a loss")
+
+
+@with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1, lease_ticks=_LEASE)
+def failover_takes_one_election(c: ScriptedCluster) -> None:
+    """The leader crashes. Its voters wait for one timeout, and its successor for one lease."""
+    elect_at_once(c, 1)
+    c.crash(1)
+    c.call([("tick", 3)] * TIMEOUT)
+    elect_at_once(c, 2)
+    c.call([("pause", 1.2 * _LEASE), ("propose", 2)])
+    within(c, DEADLINE, applied_by(c, (2, 3)), "the old lease has ended, but nothing was applied")
+
+
+FIRST_ATTEMPTS = (requests_need_no_retry, one_retry_repairs_a_loss, failover_takes_one_election)
+"""The runs of every replicated log, for three nodes."""
