@@ -36,6 +36,7 @@ Also in this folder:
 - `values/`, `protocol.py`, `states.py`, `context.py`, `set_order.py`: what a spec means under
   CPython. `decorators.py` marks its methods, and `sizing.py` fits a scope to it.
 - `choices.py`: the arguments that CPython tries, also for `enabled`.
+- `idioms/`: rewrites forms such as `match` or `x.copy()` into simpler Python.
 - `live/`: finds the text of what Python would run, and compares the IR with the live class.
 - `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
 - `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.

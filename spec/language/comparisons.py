@@ -62,6 +62,11 @@ class Comparisons(Names):
             return self._tuples(node, left.elts, op, right.elts)
         operator = _COMPARE[type(op)]
         a, b = self._compared(left, right)
+        kinds, is_order = {self.listed_as(left), self.listed_as(right)}, operator[0] in "<>"
+        is_unlike = isinstance(a.type, SetType) and any(kinds) and (is_order or len(kinds) > 1)
+        if is_unlike or kinds == {"list", "tuple"}:
+            found = f"`{ast.unparse(node)}` compares a list by its order or its type"
+            self.source.error(node, found, "put set(...) around both sides to compare the members")
         if operator not in ("==", "!="):
             a, b = self._unwrapped(a), self._unwrapped(b)
         if isinstance(a.type, TupleType):
@@ -81,6 +86,17 @@ class Comparisons(Names):
                 f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})",
             )
         return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
+
+    def listed_as(self, node: ast.expr) -> str:
+        """`list` or `tuple` if Python makes one for a value that is a set or a sequence here."""
+        match node:
+            case ast.ListComp():
+                return "list"
+            case ast.Call(func=function) if self.called(function) in (list, tuple):
+                return ast.unparse(function)
+            case ast.Name(id=name) if name in self.env.locals:
+                return self.env.listed.get(name, "")
+        return ""
 
     def _identity(self, node: ast.expr, left: ast.expr, right: ast.expr) -> ir.Expr:
         """`x is None`, or `role is Role.LEADER`."""

@@ -59,6 +59,8 @@ class Environment:
         """The expression that each local name was set to, by its unique form."""
         self.lengths: dict[str, ir.Expr] = {}
         """The same for the length of a list, of which the name itself holds only the set."""
+        self.listed: dict[str, str] = {}
+        """For a local name that was set to a `list` or a `tuple`, that word."""
         self.without_none: set[ir.Expr] = set()
         """The set comprehensions of Options whose filters exclude None."""
         self.above_loop: set[str] = set()

@@ -16,6 +16,7 @@ from ionian.spec.language.extrema import Extrema
 from ionian.spec.language.fixed_constants import NAMED_ELEMENTS
 from ionian.spec.language.idioms.calls import with_defaults
 from ionian.spec.language.idioms.templates import names_in
+from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.live.functions import unwrapped
 from ionian.spec.language.operators import SET_METHODS
 from ionian.spec.language.source import class_text, count
@@ -57,7 +58,9 @@ class ExpressionParser(Extrema):
         if function in (all, any):
             return self._quantifier(node, "all" if function is all else "any")
         if function in (min, max):
-            return self._extremum(node, "min" if function is min else "max")
+            extreme = self._extremum(node, "min" if function is min else "max")
+            self.note_choice(node, Site.of(node), extreme.type)
+            return extreme
         if function is len:
             return self._len(node)
         if function is int:

@@ -151,6 +151,7 @@ class LocalNames(ExpressionParser):
         """The IR of a statement that only sets names."""
         match node:
             case ast.Assign(targets=[ast.Name(id=name)], value=value):
+                self.env.listed[name] = self.listed_as(value)
                 entries = self.simplified(value)
                 if isinstance(entries, ast.ListComp) and (lets := self._list(node, name, entries)):
                     return lets

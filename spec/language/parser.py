@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -314,10 +315,22 @@ def _definitions(cls: type, base: type) -> Definitions:
     return definitions
 
 
+@contextmanager
+def _room_for_chains() -> Iterator[None]:
+    """Python nests each `elif` in the one before, and the parser needs three frames for each."""
+    limit = sys.getrecursionlimit()
+    sys.setrecursionlimit(max(limit, 3000))
+    try:
+        yield
+    finally:
+        sys.setrecursionlimit(limit)
+
+
 def read_protocol(cls: type, base: type) -> Reading:
     """The IR of a protocol class, and the objects that it was made from."""
-    definitions = _definitions(cls, base)
-    whole = _protocol(cls, definitions)
+    with _room_for_chains():
+        definitions = _definitions(cls, base)
+        whole = _protocol(cls, definitions)
     found = drop_switches(cls, whole)
     types = _types(*found.variables, found.init, *found.actions, *found.properties)
     found = with_sorts(found, types)

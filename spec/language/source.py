@@ -125,6 +125,8 @@ class Source:
         """The names that a function assigns. They hide those of the module in all of its body."""
         self.edits: dict[Site, Conversion | ast.stmt | ast.expr] = {}
         """What CPython must convert in a function (`live/conversions.py`)."""
+        self.choices: dict[Site, bool] = {}
+        """For each `max`, `min` and `a if c else b`, whether it gives a plain number."""
 
     @classmethod
     def of(cls, thing: type | Callable[..., Any]) -> Source:

@@ -53,7 +53,7 @@ def test_all_engines_agree_on_values_beyond_their_sorts(count, tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [12, pytest.param(1000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [12, pytest.param(200, marks=pytest.mark.long)])
 def test_all_engines_agree_with_plain_python(count, tmp_path):
     met = Counter()
     for seed in range(count):

@@ -40,6 +40,16 @@ def with_record(decorator="@record", member=""):
 
 
 CASES = [
+    ("around both sides", doing("s = [t for t in Term]; x = «s < s»set(s) < set(s)»")),
+    ("around both sides", doing("x = «list»set»(self.votes) == self.votes")),
+    ("around both sides", doing("x = «list»set»(self.log) == «tuple»set»(self.log)")),
+    (
+        "an element in each branch",
+        in_action(
+            "if self.flag: self.leader = n; c = self.term[n]\nelse: c = «0»Term(0)»\n"
+            "self.flag = max(c, 0) - 1 < 0"
+        ),
+    ),
     ("write set(Node) for all", doing("x = «Node»set(Node)» - {n}")),
     ("for k in Node", doing("x = {k for k in «self.term.keys()»Node»}")),
     ("on a line of its own", doing("«»entry = self.log.pop(); »x = «self.log.pop()»entry».term")),
