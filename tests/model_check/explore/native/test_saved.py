@@ -226,6 +226,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "start",
         "boxes",
         "as_written",
+        "with_counts",
         *limits,
     }
     later = tuple(after for _, after in PAXOS.successors(PAXOS.initial_states()[0]))
