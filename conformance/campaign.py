@@ -6,9 +6,8 @@ import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import dataclass, field, replace
-from importlib import import_module
 from typing import Final, TypeVar
 
 from ionian.conformance.counterexamples.reason import reason_of
@@ -22,7 +21,7 @@ from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS
 from ionian.conformance.raft.scenarios import RUNS as RAFT
 from ionian.conformance.scenarios.global_state import GlobalState
-from ionian.conformance.scenarios.limits import fixed_numbers, limits_of
+from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 from ionian.folders import path_of
@@ -227,10 +226,9 @@ class Campaign(Judged):
         self, work: Callable[[int], T], seeds: Sequence[int]
     ) -> Generator[T, None, None]:
         """The result of each seed, in order. If a seed's worker keeps dying, the campaign stops."""
-        if seeds:  # otherwise each worker would load these again
-            limits_of(self.subject.cluster.package())
-            with suppress(Exception):
-                import_module(f"ionian.proofs.code.{self.subject.name}.monitor")
+        if seeds and not self.subject.make_node:  # otherwise each worker would compute these again
+            prepare_limits(self.subject.cluster.package())
+            self.subject.cluster.checker_class.prepare()
         try:
             yield from in_order(work, seeds, self.workers)
         except WorkerDied as died:

@@ -91,6 +91,10 @@ class RefinementChecker(ABC):
         RefinementViolation if no steps of the spec lead there.
         """
 
+    @classmethod  # noqa: B027  # optional
+    def prepare(cls) -> None:
+        """Load what all runs need, without calling the implementation."""
+
     def covered(self) -> Collection[str]:
         """The optional checks that this run has had."""
         return ()

@@ -9,6 +9,8 @@ quorum has voted for it in one ballot.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
+from importlib import import_module
 
 from ionian.conformance.judges.checker import HUGE, WrongEvent
 from ionian.conformance.judges.sampling import Sampler
@@ -44,6 +46,12 @@ class Checker(PaxosChecker):
         """Check the state after an event."""
         super().__call__(event)
         self.sampler(event)
+
+    @classmethod
+    def prepare(cls) -> None:
+        """Load the proof's invariant."""
+        with suppress(Exception):  # the sampler reports it
+            import_module("ionian.proofs.code.paxos.monitor")
 
     def covered(self) -> set[str]:
         """The invariant of the code's proof."""

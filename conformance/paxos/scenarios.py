@@ -11,9 +11,9 @@ from typing import Any
 
 from ionian.conformance.judges.ending import World
 from ionian.conformance.paxos.cluster import PaxosCluster
-from ionian.conformance.scenarios.first_attempt import within
+from ionian.conformance.scenarios.duties import demand
 from ionian.conformance.scenarios.runs import Runs, with_settings
-from ionian.conformance.scenarios.situations import answer, reboot, rest
+from ionian.conformance.scenarios.situations import answer, pass_time, reboot, rest
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
 
@@ -83,19 +83,22 @@ def empty_value(c: PaxosCluster) -> None:
 
 @with_settings(retry_ticks=5, backoff_ticks=3)
 def one_retry_is_enough(c: PaxosCluster) -> None:
-    """A proposer's requests are lost once. Another proposer is refused once, by a high ballot."""
+    """A proposer's requests are lost. Then it is refused, because of a much higher ballot."""
     for _ in range(9):
         reboot(c, 3)
         c.propose(3)
         ask(c, 3, 2)
-    c.crash(3)
     c.propose(1)
-    within(c, 3 + 2, lambda: c.hosts[1].node.chosen, "n1's second ballot did not succeed", 8)
-    c.restart(3)
-    c.propose(3)
-    c.work(3)
-    c.isolate(3)
-    within(c, 5 + 2, lambda: c.hosts[3].node.chosen, "n3 did not repair a loss", 8)
+    ask(c, 1)
+    pass_time(c, [1], 5 + 1)
+    demand(c, c.links[1, 2], "n1 did not repair a loss", "A proposer repeats after retry_ticks.")
+    for _ in range(9):  # an acceptor may leave a reply out
+        c.redeliver(1, 2, 0)
+        ask(c, 1, 2)
+    pass_time(c, [1], 3 + 1)
+    outbids = any(m.ballot > c.hosts[2].disk.storage.acceptor.max_bal for m in c.links[1, 2])
+    rule = "After a first refusal, a proposer outbids that ballot within backoff_ticks."
+    demand(c, outbids, "n1's second ballot is late or too low", rule)
 
 
 SCENARIOS = {

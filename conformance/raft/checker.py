@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache
+from importlib import import_module
+from itertools import product
 from operator import attrgetter
 from typing import Any
 
@@ -125,6 +128,15 @@ class Checker(RefinementChecker):
             self._explain(tracked, tracked.writing + tracked.pending)  # the spec may know the cause
             raise self.safety.violation(self.events, event)
         self.sampler(event)
+
+    @classmethod
+    def prepare(cls) -> None:
+        """Build each variant of the spec, and that of the proof's invariant."""
+        for members, leases in product((False, True), repeat=2):
+            _spec(3, members, leases)
+        with suppress(Exception):  # the sampler reports it
+            import_module("ionian.proofs.code.raft.monitor")
+            import_module("ionian.proofs.code.raft.world").durable_raft()
 
     def covered(self) -> set[str]:
         """What was checked: kinds of beliefs, the monitor, and the invariant of the code."""

@@ -54,6 +54,13 @@ def limits_of(package: str) -> list[str]:
     return [number.name for number in numbers_of_limits(package)]
 
 
+def prepare_limits(package: str) -> None:
+    """Read the source of a package ahead of its first run."""
+    _numbers(package)
+    for module in _modules(package):
+        _literals_in_functions(module)
+
+
 def numbers_of_limits(package: str) -> list[LargeNumber]:
     """The same limits, each with its value and all of its names."""
     return [number for number in _numbers(package) if number.is_limit]

@@ -48,7 +48,7 @@ from tests.tiers import long_except
 )
 @pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])
 def test_seeded_runs_are_explained(runs, seed_and_nodes):
-    """Chaotic and simulated ones, with crashes in the middle of writes."""
+    """Random ones, with crashes in the middle of writes."""
     outcome = runs.run(*seed_and_nodes)
     assert outcome.failure is None, outcome.failure and outcome.failure.error
     assert outcome.events > 500

@@ -156,6 +156,6 @@ NEEDLESS = {
         "a refused proposer raises its ballot by one round",
         "proposer.Proposer._back_off",
         keeping("_highest_seen"),
-    ): "second ballot did not succeed",
+    ): "second ballot is late or too low",
 }
 """Each mutant, with a part of the reason in its report."""
