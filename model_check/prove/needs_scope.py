@@ -28,6 +28,9 @@ _COUNTING: dict[type[ir.Expr], str] = {
 _INSTEAD = {
     "`len`": "write `not s` for an empty set, `all(a == b for a in s for b in s)` for at most one "
     "member, and `is_quorum(s, Node)` for a majority; for other sizes, declare kinds of quorum",
+    "`sum`": "collect the elements in a set s. Then write `all(a == b for a in s for b in s)` for "
+    "at most one, and `is_quorum(s, Node)` for a majority",
+    "`is_majority` of a whole sort": "write `is_quorum(s, Node)`",
     "`Channels`": "keep the messages in a set",
     "`subsets`": "let the action take the set as a parameter",
     "a map inside another type": "use a map with several keys, or several variables",
@@ -101,6 +104,10 @@ def _refuse_counting(nodes: list[object]) -> None:
     for node in nodes:
         if isinstance(node, ir.Expr) and any(map(_is_over_subsets, ir.children(node))):
             _refuse("`subsets`", node.place)
+        match node:
+            case ir.IsMajority(of=ir.SetComprehension(binders=[ir.Binder(filters=[]) as each])):
+                if isinstance(each.domain, ir.SortDomain):
+                    _refuse("`is_majority` of a whole sort", node.place)
     in_rings = {id(number) for step in map(ring_step, nodes) if step for number in step.numbers}
     uncounted = in_rings | {id(test.size) for test in map(ir.emptiness, nodes) if test}
     for node in nodes:

@@ -143,6 +143,9 @@ class ExpressionParser(Extrema):
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
         members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
+        if isinstance(self._global(whole), type):
+            instead = f"write is_quorum({ast.unparse(members)}, {ast.unparse(whole)})"
+            self.source.error(node, f"`{ast.unparse(node)}` needs a set, not a sort", instead)
         of = self.parse(whole)
         if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType):
             found = f"`{ast.unparse(whole)}` has type {of.type}"

@@ -20,6 +20,7 @@ from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.narrowing import unless_read
 from ionian.spec.language.operators import map_form
 from ionian.spec.language.plain_values import ASCENDING
+from ionian.spec.language.stores import ONE_PER_STEP
 from ionian.spec.language.syntax import stored_names, without_jumps
 from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
 
@@ -41,6 +42,8 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
         if name != "_" and name in env.locals:
             each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
             instead = f"compute it at once: {name} = sum({each}), or the same with max, any or set"
+            if isinstance(env.locals[name][1], SeqType):
+                instead = ONE_PER_STEP
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
     env.above_loop = set(env.locals)
     binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
@@ -83,6 +86,8 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
         raise error
     each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
     instead = f"set each variable once, from max(... {each}), any(...) or a set comprehension"
+    if any(isinstance(part, ir.Append | ir.Concat) for part in ir.walk_all(body)):
+        instead = ONE_PER_STEP
     parser.source.error(node, "the result of this `for` may depend on its order", instead)
 
 
@@ -125,6 +130,8 @@ def _error_of_order(
                 instead = f"add up without a `for`: self.{item.variable} += sum(... {each})"
             if item.keys and isinstance(item.value.type, MapType):
                 instead = "give the variable two keys: Map[tuple[K, L], T]"
+            if isinstance(item.value, ir.Append | ir.Concat):
+                instead = ONE_PER_STEP
             found = f"every pass of this `for` sets the same `{item.variable}`"
             return place.error(f"{found}; {instead}")
     met = order_dependent(binder.name, body)

@@ -40,6 +40,11 @@ class _Method(NamedTuple):
     """Makes the right operand, if that is not the argument itself."""
 
 
+ONE_PER_STEP = (
+    "a sequence would record the order of the passes: append one entry in each step, with its "
+    "element as a parameter of the action, or keep a set instead"
+)
+
 _IN_PLACE = {
     "add": _Method(SetType, ast.BitOr(), ast.Set),
     "discard": _Method(SetType, ast.Sub(), ast.Set),
@@ -181,6 +186,7 @@ class Stores(LocalNames):
             self.refuse_change_of_alias(call, owner.id)
             if owner.id in self.env.above_loop:
                 instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
+                instead = ONE_PER_STEP if kind is SeqType else instead
             self.source.error(
                 call, f"only a variable can change in place, not `{owner.id}`", instead
             )

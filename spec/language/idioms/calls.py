@@ -7,7 +7,7 @@ import copy
 import itertools
 from typing import TYPE_CHECKING
 
-from ionian.spec.language.idioms.operands import without_operator
+from ionian.spec.language.idioms.operands import with_entry, without_operator
 from ionian.spec.language.idioms.templates import expression, moved, names_in
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
@@ -47,6 +47,8 @@ def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
         ) if parser.called(function) in (min, max):
             same = moved(one, one, "default")
             return expression(node, "F(A, F(S, default=B))", F=function, A=one, B=same, S=others)
+        case ast.Dict([None, ast.expr() as key], [old, new]):
+            return with_entry(parser, old, key, new)
     return without_operator(node)
 
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING
 
-from ionian.spec.language.idioms.templates import assignment, expression, moved, names_in
+from ionian.spec.language.idioms.operands import with_entry
+from ionian.spec.language.idioms.templates import assignment, expression, names_in
 from ionian.spec.language.syntax import used_as, written_out
-from ionian.spec.language.types import MapType, SeqType, SetType
+from ionian.spec.language.types import SeqType, SetType
 
 if TYPE_CHECKING:
     from ionian.spec.language.stores import Stores
@@ -19,7 +20,8 @@ def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
         case ast.AugAssign(target=ast.Subscript(ast.Subscript())):
             return as_assignment(parser, written_out(line))
         case ast.Assign([ast.Subscript(ast.Subscript() as owner, key)], value):
-            found = _with_entry(parser, owner, key, value)
+            row = with_entry(parser, owner, key, value)
+            found = assignment(used_as(owner, ast.Store()), row) if row else None
         case ast.Expr(ast.Call(ast.Attribute(owner, "clear" | "pop" | "extend")) as call):
             found = _after_call(parser, call, owner, None)
         case ast.Assign([ast.Name() as name], ast.Call(ast.Attribute(owner, "pop")) as call):
@@ -31,16 +33,6 @@ def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
         ast.copy_location(found, line)
         vars(found)["made"] = ("assignment",)
     return found
-
-
-def _with_entry(parser: Stores, row: ast.expr, key: ast.expr, value: ast.expr) -> ast.Assign | None:
-    """A map within a map is replaced as a whole. Its old entry is read, so the key must exist."""
-    type_ = parser.type_of(row)
-    if not isinstance(type_, MapType) or type_.keys[1:]:
-        return None
-    text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
-    new = expression(value, text, M=row, K=key, L=moved(key, key, "compared"), V=value)
-    return assignment(used_as(row, ast.Store()), new)
 
 
 def _after_call(

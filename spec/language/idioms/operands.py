@@ -7,7 +7,7 @@ import functools
 from typing import TYPE_CHECKING
 
 from ionian.spec.language.idioms.templates import expression, moved, union_of
-from ionian.spec.language.types import OptionType, is_ordered
+from ionian.spec.language.types import MapType, OptionType, is_ordered
 
 if TYPE_CHECKING:
     from ionian.spec.language.operators import Operators
@@ -53,3 +53,12 @@ def as_choice(parser: Operators, node: ast.BoolOp) -> ast.expr | None:
         return None
     test = "X is not None and X != 0" if is_ordered(type_.of) else "X is not None and X"
     return expression(node, f"V if {test} else Y", X=option, V=moved(option, option, "or"), Y=other)
+
+
+def with_entry(parser: Operators, old: ast.expr, key: ast.expr, value: ast.expr) -> ast.expr | None:
+    """A map with one entry changed. The old entry is read, so the key must exist."""
+    type_ = None if parser.fixed.find(old) else parser.type_of(old)
+    if not isinstance(type_, MapType) or type_.keys[1:]:
+        return None
+    text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
+    return expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)

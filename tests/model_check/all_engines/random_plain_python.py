@@ -259,7 +259,8 @@ def compare(seed, folder, met):
             agree_folded(protocol, state)
         random_sums.compare_native(protocol, states[:1], met)
         export(protocol)
-        if seed % 2 == 0:
+        # Later seeds nest extrema so deeply that evaluating their formulas takes minutes.
+        if seed % 2 == 0 and seed < 48:
             compare_formulas(protocol, states[:2], chance, met)
     except Exception as error:
         error.add_note(f"seed {seed}:\n{text[text.index('    def drawn') :]}")

@@ -175,6 +175,12 @@ def advised(line="pass", variable="", start="", parameter=""):
 
 
 ADVICE = {
+    "collect the elements": advised(
+        "require(«sum(k in self.s for k in Node) <= 1»all(a == b for a in self.s for b in self.s)»)"
+    ),
+    "write `is_quorum(s, Node)`": advised(
+        "require(«is_majority({n}, set(Node))»is_quorum({n}, Node)»)"
+    ),
     "`not s`": advised("require(«len(self.s) + 1 == 1»not self.s»)"),
     "at most one": advised(
         "require(«len(self.s) < 2»all(a == b for a in self.s for b in self.s)»)"

@@ -61,6 +61,7 @@ class P(Protocol):
     def drawn(self) -> bool: return self.t >= 0
 """
 IDIOMS = [
+    "self.x = {**self.x, n: 2}\nself.rows[n] = {**self.x, n: self.t}",
     "self.some, self.log = {n, *self.some}, [*self.log[-1:], 2]",
     "self.terms = set().union(*({self.x[k], self.t} for k in self.some))",
     "self.t, self.y[n] = self.maybe or 1, abs(1 - int(self.t))",

@@ -40,6 +40,16 @@ def with_record(decorator="@record", member=""):
 
 
 CASES = [
+    ("write is_quorum({n}, Node)", doing("x = «is_majority»is_quorum»({n}, Node)")),
+    ("one entry in each step", in_action("«for k in Node:»k = n;» self.log.append(Message(k, 0))")),
+    (
+        "one entry in each step",
+        in_action("s = self.log\n«for k in Node:»k = n;» s = s + [Message(k, 0)]"),
+    ),
+    (
+        "or keep a set instead",
+        in_action("for m in self.sent: self.«log.append(m)»votes.add(m.sender)»"),
+    ),
     ("around both sides", doing("s = [t for t in Term]; x = «s < s»set(s) < set(s)»")),
     ("around both sides", doing("x = «list»set»(self.votes) == self.votes")),
     ("around both sides", doing("x = «list»set»(self.log) == «tuple»set»(self.log)")),
