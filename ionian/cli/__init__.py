@@ -24,6 +24,7 @@ Also in this folder:
   `--watch`.
 - `command_kinds.py`, `protocols.py`: read SPEC and its scope, and build the protocol.
 - `output.py`: the report and the files of a search.
+- `option_groups.py`: the sections of each command's help.
 - `clashes.py`: keeps the options of a scope apart from those of a command.
 - `internal_error.py`: reports a bug of Ionian, with status 4.
 - `reference.py`: writes docs/cli.md from the commands.

@@ -9,6 +9,7 @@ import click
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import property_option, start_of, start_options
 from ionian.cli.output import Output, output_options
+from ionian.former.options import NewerOption
 from ionian.model_check.bounded.bmc import bmc as run_bmc
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import words_of_start
@@ -19,7 +20,13 @@ from ionian.spec.language import Protocol
 
 @click.command(cls=SpecCommand)
 @click.option(
-    "--depth", type=click.IntRange(min=0), required=True, help="Number of steps to search."
+    "--max-depth",
+    "--depth",
+    "depth",
+    cls=NewerOption,
+    type=click.IntRange(min=0),
+    required=True,
+    help="Number of steps to search.",
 )
 @click.option(
     "--constraint",
@@ -31,7 +38,10 @@ from ionian.spec.language import Protocol
 @property_option
 @start_options
 @click.option(
+    "--max-time",
     "--timeout",
+    "timeout",
+    cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     default=None,
     metavar="SECONDS",

@@ -12,6 +12,7 @@ from rich.text import Text
 from ionian.cli.common import boxes_option, cover_of, engine_option, workers_option
 from ionian.cli.dominoes import dominoes_option, show_dominoes
 from ionian.cli.files import html_option, output_option, write_counterexample, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.cli.output import after_counterexample, full_option, stats_option
 from ionian.cli.protocols import rebuild
 from ionian.model_check.explore.confirm.result import Result
@@ -36,7 +37,7 @@ from ionian.spec.language.errors import did_you_mean
 from ionian.spec.language.values import rule_id
 
 
-@click.command("break")
+@click.command("break", cls=GroupedCommand)
 @click.argument("spec")
 @click.option(
     "--rule",

@@ -2,7 +2,8 @@
 
 A sort `Walk` has the option `--walks`, and so has `simulate`. Such a sort also gets the option
 `--scope-walk`. The shared name goes to the command if the sort's size is given in another way.
-Otherwise it is an error, except for an option that cannot change a verdict: the scope takes that.
+Otherwise it is an error. But the scope takes the name of an option that cannot change a verdict,
+and a name that it had to itself in an earlier release.
 """
 
 from __future__ import annotations
@@ -11,6 +12,8 @@ from collections import Counter
 from collections.abc import Sequence
 
 import click
+
+from ionian.former.options import NewerOption
 
 _ONLY_SPEED = ("--workers",)
 
@@ -25,6 +28,8 @@ def without_clashes(
     reserved = {name for option in command for name in (*option.opts, *option.secondary_opts)}
     uses = Counter([*reserved, *(name for option in scope for name in option.opts)])
     given = {word.partition("=")[0].replace("_", "-") for word in words}
+    newer = [option.opts[0] for option in command if isinstance(option, NewerOption)]
+    yielding = {*_ONLY_SPEED, *newer}
     found = []
     for option in scope:
         shared = [name for name in option.opts if uses[name] > 1]
@@ -35,7 +40,7 @@ def without_clashes(
         names.append(f"--{option.name}".replace("_", "-"))
         if given.isdisjoint(names):
             for name in given.intersection(shared):
-                if name not in _ONLY_SPEED or name not in reserved or uses[name] > 2:
+                if name not in yielding or name not in reserved or uses[name] > 2:
                     raise click.UsageError(_ambiguous(option, name, names[0], name in reserved))
                 names.append(name)
         declared = [*names, str(option.name)]

@@ -9,6 +9,7 @@ import click
 
 from ionian.cli.clashes import without_clashes
 from ionian.cli.long_search import former_defaults
+from ionian.cli.option_groups import GroupedCommand
 from ionian.cli.protocols import QUORUMS_HELP, build
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import (
@@ -41,7 +42,7 @@ class UsualCommand(click.Group):
         return super().resolve_command(ctx, args)
 
 
-class SpecCommand(click.Command):
+class SpecCommand(GroupedCommand):
     """A command on a SPEC.
 
     It reads SPEC first, then has one option for each of the protocol's sorts (`--nodes 3` or

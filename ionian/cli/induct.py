@@ -11,6 +11,7 @@ from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import byte_size
 from ionian.cli.files import html_option, json_option, write_counterexample, write_json
 from ionian.cli.output import stats_option
+from ionian.former.options import NewerOption
 from ionian.model_check.bounded.induction import induct as run_induct
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.interrupts import report
@@ -47,7 +48,10 @@ from ionian.spec.language import Protocol
     help="Greatest number of members of a large set in the first state.",
 )
 @click.option(
+    "--max-time",
     "--timeout",
+    "timeout",
+    cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     default=None,
     metavar="SECONDS",

@@ -13,6 +13,7 @@ import click
 from rich.text import Text
 
 from ionian.cli.files import output_option, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.former.options import disk_option
 from ionian.impl.latency import plot
 from ionian.impl.latency.errors import LatencyError
@@ -42,7 +43,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
         raise click.BadParameter(reason, ctx, param) from None
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.option(
     "--topology",
     "reference",

@@ -9,6 +9,8 @@ from rich.console import Console
 
 from ionian.cli import USAGE_ERROR
 from ionian.cli.files import output_option, write_json
+from ionian.cli.option_groups import GroupedCommand
+from ionian.former.options import NewerOption
 from ionian.model_check.histories import FORMATS, MODELS, Result, read_history
 from ionian.model_check.histories.checker import INTERRUPTED, decide_history, located
 from ionian.model_check.shared.inputs.input_lines import InputError
@@ -26,10 +28,10 @@ from ionian.report.printing import console, put
 _BLINK = 0.3
 """The verdict waits so many seconds for its explanation, which reads better before it."""
 _LEAST_FOR_LOCATING = 2.0
-"""Without --timeout, the explanation gets as long as the verdict took, and at least this."""
+"""Without --max-time, the explanation gets as long as the verdict took, and at least this."""
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.argument(
     "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
 )
@@ -61,7 +63,10 @@ _LEAST_FOR_LOCATING = 2.0
     help="The field that tells the objects apart, if it is not `key`; `none` for one object.",
 )
 @click.option(
+    "--max-time",
     "--timeout",
+    "timeout",
+    cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
     help="The time for each file, with the explanation. A search that it ends is undecided.",

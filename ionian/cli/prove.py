@@ -15,10 +15,11 @@ import click
 from ionian.cli.common import byte_size
 from ionian.cli.dominoes import show_dominoes
 from ionian.cli.files import json_option, output_option, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.cli.output import stats_option
 from ionian.cli.suggesting import suggest_lemmas
 from ionian.cli.why import Explainer
-from ionian.former.options import resume_option, smt_option
+from ionian.former.options import NewerOption, resume_option, smt_option
 from ionian.model_check.prove.prover import Discharge, Limits
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.selection import Selection
@@ -33,7 +34,7 @@ _ALL_LEMMAS = "*"
 """The value of `--why` if no name follows it."""
 
 
-class ProveCommand(click.Command):
+class ProveCommand(GroupedCommand):
     """The command for a spec.
 
     With `impl` in place of the spec, `ionian prove impl` runs instead.
@@ -111,7 +112,10 @@ class ProveCommand(click.Command):
     help="Seconds for one query to the solver.",
 )
 @click.option(
+    "--workers",
     "--jobs",
+    "jobs",
+    cls=NewerOption,
     type=click.IntRange(min=1),
     default=None,
     help="Solver processes (default: one for each core).",

@@ -9,7 +9,9 @@ from pathlib import Path
 import click
 
 from ionian.cli.files import json_option, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
+from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
@@ -32,7 +34,7 @@ class _Name(click.Choice[str]):
         return super().convert(value, param, ctx)
 
 
-@click.command("impl")
+@click.command("impl", cls=GroupedCommand)
 @click.argument("name", type=_Name(PROVABLE), metavar="NAME")
 @click.option(
     "--nodes",
@@ -46,7 +48,10 @@ class _Name(click.Choice[str]):
     help="Prove raft with membership changes among only --nodes ids (default: 3).",
 )
 @click.option(
+    "--workers",
     "--jobs",
+    "jobs",
+    cls=NewerOption,
     type=click.IntRange(1, _MOST_JOBS),
     metavar="N",
     help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",

@@ -19,6 +19,7 @@ from rich.text import Text
 
 from ionian import impl
 from ionian.cli.files import result_options, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.cli.output import stats_option
 from ionian.cli.watch import watch as watch_file
 from ionian.cli.watch import watch_folder
@@ -62,7 +63,7 @@ class _Name(click.Choice[str]):
         return value if ":" in value else super().convert(value, param, ctx)
 
 
-class _Command(click.Command):
+class _Command(GroupedCommand):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Keep the words, so that `--watch` can repeat them."""
         ctx.meta[__name__] = ["refine", "impl", *(word for word in args if word != "--watch")]

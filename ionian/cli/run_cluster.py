@@ -15,6 +15,7 @@ from click.core import ParameterSource
 from rich.text import Text
 
 from ionian.cli.files import output_option, write_json
+from ionian.cli.option_groups import GroupedCommand
 from ionian.cli.run_real import run_real
 from ionian.conformance.judges.describe import describe_fault
 from ionian.impl.raft import TraceLines
@@ -70,7 +71,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     return names
 
 
-@click.command("run")
+@click.command("run", cls=GroupedCommand)
 @click.argument("protocol", type=click.Choice(list(PROTOCOLS)), metavar="PROTOCOL")
 @click.option(
     "--nodes",

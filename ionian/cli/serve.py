@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 import click
 from click.core import ParameterSource
 
+from ionian.cli.option_groups import GroupedCommand
 from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.model_check.shared.process.extras import install_command
 from ionian.spec.language import IonianError
@@ -62,7 +63,7 @@ def _overridden(context: click.Context) -> Iterator[str]:
             yield f"{option.opts[0]} overrides the variable {option.envvar}, which has no effect"
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.option("--local", type=click.IntRange(1, 9), metavar="N", help="Run N members, to try them.")
 @_flag("name", "This member's name (default: default).", metavar="NAME")
 @_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")

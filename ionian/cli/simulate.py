@@ -7,6 +7,7 @@ import click
 from ionian.cli.command_kinds import SpecCommand
 from ionian.cli.common import engine_option, property_option, workers_option
 from ionian.cli.output import Output, output_options
+from ionian.former.options import NewerOption
 from ionian.model_check.simulation.simulate import simulate as run_simulation
 from ionian.report.check import print_simulation
 from ionian.report.printing import console
@@ -42,6 +43,7 @@ from ionian.spec.language import Protocol
 )
 @click.option(
     "--max-time",
+    cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
     help="Stop after this time, compiling included.",

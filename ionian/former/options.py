@@ -2,11 +2,30 @@
 
 from __future__ import annotations
 
+from copy import copy
 from pathlib import Path
 
 import click
 
 SEARCHES = ("breadth-first", "depth-first")
+
+
+class NewerOption(click.Option):
+    """An option that got its first name after the command was released.
+
+    Further names are former ones, which help and errors do not show. If a spec's scope has an
+    option with the new name, the scope keeps that name.
+    """
+
+    def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
+        """The line of help, without former names."""
+        shown = copy(self)
+        shown.opts = self.opts[:1]
+        return click.Option.get_help_record(shown, ctx)
+
+    def get_error_hint(self, ctx: click.Context | None) -> str:
+        """The option's name in an error."""
+        return f"'{self.opts[0]}'"
 
 
 def _note_search(context: click.Context, option: click.Parameter, order: str | None) -> None:

@@ -75,7 +75,7 @@ def print_location(out: Console, result: Result) -> None:
         return
     put(out, _not_located(result), 0)
     if result.stopped != INTERRUPTED:
-        put(out, "next: to locate it, allow more time with --timeout SECONDS", 0)
+        put(out, "next: to locate it, allow more time with --max-time SECONDS", 0)
 
 
 def _not_located(result: Result) -> str:

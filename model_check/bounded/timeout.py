@@ -1,4 +1,4 @@
-"""Makes `--timeout` bind outside the solver: while a formula is written, and in CPython."""
+"""Makes `--max-time` bind outside the solver: while a formula is written, and in CPython."""
 
 from __future__ import annotations
 

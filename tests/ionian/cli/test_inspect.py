@@ -88,7 +88,7 @@ async def test_bad_input(cluster, capsys):
         ([cluster.root], "has no file raft-log"),
         ([cluster.root / "missing"], "neither a folder nor an address"),
         ([cluster.addresses[1]], "name a running node"),
-        (["node.invalid:1"], "--authority, or --insecure"),
+        (["node.invalid:1"], "--trusted-ca-file, or --insecure"),
         ([cluster.addresses[1], "--key", __file__], "all three"),
         (
             [

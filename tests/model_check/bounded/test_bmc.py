@@ -339,4 +339,4 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert run(["bmc", "raft", "--nodes", "3", "--depth", "40", "--timeout", "1"]) == 3
     assert "INCONCLUSIVE  stopped: timeout; no violation within" in capsys.readouterr().out
     assert run(["bmc", "consensus"]) == 2
-    assert "--depth" in capsys.readouterr().err
+    assert "--max-depth" in capsys.readouterr().err
