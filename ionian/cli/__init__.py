@@ -13,7 +13,8 @@ Also in this folder:
 - `check.py`, `simulate.py`, `refine.py`, `breaking.py`, `replay.py`: commands that explore a spec.
 - `thorough.py`: the scopes of `check --thorough` and `check --without`.
 - `bmc.py`, `induct.py`, `prove.py`: commands that use Z3.
-- `suggesting.py`: `prove --suggest`. `why.py`: `prove --why`.
+- `suggesting.py`: `prove --suggest`.
+- `why_command.py`: `why`. `why.py`: its answers, which `prove --why` also gives.
 - `dominoes.py`: the lemmas along a counterexample.
 - `refine_impl.py`, `run_cluster.py`, `run_real.py`, `latency.py`: commands that run an
   implementation.

@@ -37,6 +37,7 @@ COMMANDS = {
         "break": "breaking.break_rules",
         "simulate": "simulate.simulate",
         "prove": "prove.prove",
+        "why": "why_command.why",
         "bmc": "bmc.bmc",
         "induct": "induct.induct",
         "refine": "refine.refine",
@@ -107,7 +108,7 @@ class Commands(click.Group):
 
     def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
-        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...\n{self.help}\n\n")
+        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...\n{self.help}\n")
         for group, commands in COMMANDS.items():
             for position, (name, place) in enumerate(commands.items()):
                 formatter.write(f"{'' if position else group:<9}{name:<13}{_summary(place)}\n")

@@ -78,8 +78,8 @@ class ProveCommand(GroupedCommand):
     metavar="[NAME]",
     is_flag=False,
     flag_value=_ALL_LEMMAS,
-    help="Explain a property, a lemma, a rule or a definition instead of proving. The paper's "
-    "words work, too. Without a name, list the names.",
+    help="Explain a name instead of proving, like `ionian why --full`. This also works with "
+    "--progress and --stats.",
 )
 @click.option(
     "--action",

@@ -16,7 +16,7 @@ _MARKS = {"spec": "language/parser.py", "impl": "simulation/nemesis.py"}
 same name.
 """
 _WITHOUT_SPEC = ("linearize", "serve", "inspect")
-_ONLY_SHOWING = ("list", "explore", "play", "export")
+_ONLY_SHOWING = ("list", "explore", "play", "export", "why")
 
 
 def check_sources() -> None:

@@ -1,11 +1,13 @@
-"""`ionian prove SPEC --why NAME`: explain a property, a lemma, a rule, a definition or a run."""
+"""The answers of `ionian why`: explains a property, a lemma, a rule, a definition or a run."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
+
+from rich.console import Console
 
 from ionian.cli.files import write_json
 from ionian.model_check.prove.needs import Needs
@@ -20,11 +22,16 @@ from ionian.model_check.study.dominoes import most_telling
 from ionian.proofs import SHIPPED, find_proof
 from ionian.report.definition import print_definition, print_meanings
 from ionian.report.dominoes import print_dominoes
-from ionian.report.lemma_list import lemmas_by_topic, print_lemmas
-from ionian.report.printing import console, print_next
-from ionian.report.property import print_paragraph, print_property, print_story
-from ionian.report.rule import print_card
-from ionian.report.why import print_place_in_proof, print_why
+from ionian.report.lemma_list import lemmas_by_topic, print_lemmas, print_properties
+from ionian.report.printing import console, print_next_why
+from ionian.report.property import (
+    print_paragraph,
+    print_property,
+    print_property_briefly,
+    print_story,
+)
+from ionian.report.rule import print_card, print_card_briefly
+from ionian.report.why import print_place_in_proof, print_why, print_why_briefly
 from ionian.shipped_proofs.inherited import with_all_lemmas
 from ionian.shipped_proofs.properties import names_of, records_of
 from ionian.shipped_proofs.property_cards import property_cards
@@ -36,12 +43,14 @@ from ionian.spec.language.values import rule_id
 
 @dataclass(frozen=True)
 class Explainer:
-    """Answers `--why` for one proof. Each method returns the exit status."""
+    """Explains the names of one proof. Each method returns the exit status."""
 
     spec: str
     limits: Limits
     stats: bool
     json_file: Path | None
+    brief: bool = False
+    out: Console = field(default_factory=console)
 
     @cached_property
     def proof(self) -> type[Protocol]:
@@ -53,11 +62,12 @@ class Explainer:
         return self.spec.replace("_", "-") in SHIPPED
 
     def list_names(self) -> int:
-        """`--why` without a name."""
+        """List what can be explained."""
         proof = self.proof if self._is_shipped else provable_part(lambda: self.proof)
         topics, rules = lemmas_by_topic(proof), rule_names(proof)
         self._write({"topics": topics, "rules": rules})
-        print_lemmas(console(), self.spec, topics, rules)
+        print_names = print_properties if self.brief else print_lemmas
+        print_names(self.out, self.spec, topics, rules)
         return 0
 
     def explain(self, text: str) -> int:
@@ -65,7 +75,7 @@ class Explainer:
         meanings = names_of(self.proof).find(text)
         if meanings[1:]:
             self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
-            print_meanings(console(), self.spec, text, meanings)
+            print_meanings(self.out, self.spec, text, meanings)
             return 0
         name = meanings[0].name
         match meanings[0].kind:
@@ -82,16 +92,21 @@ class Explainer:
             case _:
                 found = defined(self.proof, name)
         self._write(found.to_json())
-        print_definition(console(), found)
+        print_definition(self.out, found)
         return 0
 
     def _property(self, shown: PropertyCard) -> int:
-        out, name = console(), shown.record.name
+        out, name = self.out, shown.record.name
         with_lists = self.stats or not self._is_shipped
         found = self._why(name) if with_lists or self.json_file else None
         if found and self.json_file:
             rules = list(dict.fromkeys((*found.rules, *map(rule_id, shown.record.rules))))
             self._write({**found.to_json(), "rules": rules, "property": shown.to_json()})
+        if self.brief:
+            if shown.proof is not self.proof:
+                print_paragraph(out, self._about_the_base(shown))
+            print_property_briefly(out, shown)
+            return _status(found) if found else 0
         print_property(out, shown, details=self.stats)
         if shown.proof is not self.proof:
             out.print()
@@ -104,7 +119,7 @@ class Explainer:
     def _about_the_base(self, shown: PropertyCard) -> str:
         text = f"This is the argument for {shown.spec}, which {self.spec} extends."
         if not self._is_shipped:
-            return f"{text} It may not hold there; to check it, leave out --why."
+            return f"{text} It may not hold there; `ionian prove` checks that."
         own = [run for run in runs.stored_for(self.proof) if run.spec != shown.spec]
         rules = "; ".join(run.rule for run in own if run.violates == shown.record.name)
         return f"{text} There the property also needs: {rules}." if rules else text
@@ -115,7 +130,10 @@ class Explainer:
         found = replace(found, rules=tuple(dict.fromkeys((*found.rules, *map(rule_id, breaking)))))
         run = most_telling(breaking.values(), name, found.ledger)
         self._write({**found.to_json(), "run": run and run.run_as_json()})
-        print_why(console(), found, run, records_of(self.proof), stats=self.stats)
+        if self.brief:
+            print_why_briefly(self.out, found, records_of(self.proof))
+        else:
+            print_why(self.out, found, run, records_of(self.proof), stats=self.stats)
         return _status(found)
 
     def _why(self, name: str) -> Why:
@@ -127,20 +145,23 @@ class Explainer:
         found = card(needs, name)
         fallen = dominoes_of(needs, found) if self._is_shipped else None
         self._write({**found.to_json(), "dominoes": fallen and fallen.to_json()})
-        print_card(console(), found, fallen)
+        if self.brief:
+            print_card_briefly(self.out, found)
+        else:
+            print_card(self.out, found, fallen)
         return 0
 
     def _story(self, title: str) -> int:
-        out = console()
+        out = self.out
         for shown in property_cards(self.proof).values():
             for story in shown.record.stories:
                 if story.title == title and (run := shown.run(story)):
                     self._write(run.dominoes.run_as_json())
-                    print_dominoes(out, run.dominoes)
-                    out.print()
+                    if not self.brief:
+                        print_dominoes(out, run.dominoes)
+                        out.print()
                     print_story(out, run, with_claims=False)
-                    command = f"ionian prove {shown.spec} --why {rule_id(story.without)}"
-                    print_next(out, f"next: {command}")
+                    print_next_why(out, shown.spec, rule_id(story.without))
                     return 0
         raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")
 

@@ -56,7 +56,7 @@ def page(name: str) -> str:
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
         "Written by `python -m ionian.generate`. "
         f"[How to read this page]({up}../README.md#how-to-read-a-lemma). "
-        f"For a step that goes wrong without a lemma: `ionian prove {name} --why LEMMA`.",
+        f"For a step that goes wrong without a lemma: `ionian why LEMMA --spec {name} --full`.",
         " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
     ]
     for topic, entries in by_topic.items():

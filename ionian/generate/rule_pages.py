@@ -71,7 +71,7 @@ def page(name: str) -> str:
     introduction = (
         "Each rule stands here with its place in the paper, its lines in the spec and in the code, "
         "the lemmas that rest on it, and a run that breaks without it. "
-        f'`ionian prove {name} --why "RULE"` shows the same in a terminal. '
+        f'`ionian why "RULE" --spec {name} --full` shows the same in a terminal. '
         "`python -m ionian.generate` writes this page."
     )
     parts = [f"# {chosen.title}", _wrapped(introduction), _wrapped(chosen.papers)]

@@ -18,8 +18,9 @@ Modules:
 - `progress_proof.py`, `theorems.py`: `--progress`.
 - `simulated_runs.py`: `run`.
 - `dominoes.py`: the order in which lemmas turn false.
-- `property.py`, `rule.py`, `definition.py`: `prove --why` for these.
-- `why.py`, `lemma_list.py`: `prove --why` for a lemma, and without a name. `inference.py`:
+- `property.py`, `rule.py`, `definition.py`: `ionian why` for these.
+- `one_screen.py`: cuts a report that is longer than a screen.
+- `why.py`, `lemma_list.py`: `ionian why` for a lemma, and without a name. `inference.py`:
   `prove --suggest`.
 - `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`,
   `linearize`, `latency`.

@@ -1,15 +1,14 @@
-"""The reports of `ionian prove --why` for a definition, and for words with several meanings."""
+"""The reports of `ionian why` for a definition, and for words with several meanings."""
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 
 from rich.console import Console
 
 from ionian.model_check.study.definitions import Defined
 from ionian.model_check.study.names import Meaning
-from ionian.report.printing import print_next, put
+from ionian.report.printing import print_next_why, put
 from ionian.report.rule import print_source
 from ionian.spec.language.values import rule_id
 
@@ -39,5 +38,4 @@ def print_meanings(out: Console, spec: str, text: str, meanings: Sequence[Meanin
         put(out, f"{name} ({meaning.kind}){': ' if meaning.says else ''}{meaning.says}", 0)
     first = meanings[0]
     name = rule_id(first.name) if first.kind == "rule" else first.name
-    command = shlex.join(["ionian", "prove", spec, "--why", name])
-    print_next(out, f"next: {command}")
+    print_next_why(out, spec, name)

@@ -1,12 +1,10 @@
-"""The report of `ionian prove --why` without a name: what can be explained."""
+"""The report of `ionian why` without a name: what can be explained."""
 
 from __future__ import annotations
 
-import shlex
-
 from rich.console import Console
 
-from ionian.report.printing import print_next, put
+from ionian.report.printing import print_next_why, put
 from ionian.spec.language import Protocol
 
 _PROPERTIES = "safety properties"
@@ -32,4 +30,15 @@ def print_lemmas(out: Console, spec: str, topics: dict[str, list[str]], rules: l
     if rules:
         put(out, f"rules: {'; '.join(rules)}", 0)
     first = next(iter(topics.values()))[0]
-    print_next(out, f"next: ionian prove {shlex.quote(spec)} --why {first}")
+    print_next_why(out, spec, first)
+
+
+def print_properties(
+    out: Console, spec: str, topics: dict[str, list[str]], rules: list[str]
+) -> None:
+    """Print the list without the lemmas, unless the proof has nothing else."""
+    if _PROPERTIES in topics and len(topics) > 1:
+        print_lemmas(out, spec, {_PROPERTIES: topics[_PROPERTIES]}, rules)
+        put(out, "--full adds the lemmas; --spec chooses another proof", 0, style="dim")
+    else:
+        print_lemmas(out, spec, topics, rules)

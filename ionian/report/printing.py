@@ -109,3 +109,9 @@ def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
     In a terminal it is wrapped between words; elsewhere it stays one line, for `grep`.
     """
     out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)
+
+
+def print_next_why(out: Console, spec: str, name: str) -> None:
+    """Print the command that explains a name. `why` looks in Raft's proof first."""
+    options = [] if spec == "raft" else ["--spec", spec]
+    print_next(out, f"next: {shlex.join(['ionian', 'why', name, *options])}")

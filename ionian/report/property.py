@@ -1,8 +1,7 @@
-"""The report of `ionian prove --why PROPERTY`: the argument, its rules, and a run without one."""
+"""The report of `ionian why PROPERTY`: the argument, its rules, and a run without one."""
 
 from __future__ import annotations
 
-import shlex
 import textwrap
 from collections.abc import Sequence
 from itertools import zip_longest
@@ -13,7 +12,7 @@ from rich.text import Text
 
 from ionian.model_check.shared.words.wording import listed
 from ionian.model_check.study.card import PropertyCard, StoryRun
-from ionian.report.printing import print_next, put
+from ionian.report.printing import print_next_why, put
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path, shown_place
 from ionian.spec.language.values import rule_id
@@ -22,8 +21,16 @@ _NARROWEST = 16
 """The least number of columns for the text in a table."""
 
 
-def print_property(out: Console, card: PropertyCard, *, details: bool = False) -> None:
-    """Print a property's record. `details` adds the further lemmas and runs."""
+def print_property_briefly(out: Console, card: PropertyCard) -> None:
+    """Print a property and its argument, with the lemmas of each claim."""
+    _print_statement(out, card)
+    for number, claim in enumerate(card.record.argument, start=1):
+        lemmas = f" [{', '.join(claim.lemmas)}]" if claim.lemmas else ""
+        put(out, f"{number}. {claim.says}{lemmas}", 1, first=0)
+    put(out, "--full adds the rules, their code, and a run without one of them", 0, style="dim")
+
+
+def _print_statement(out: Console, card: PropertyCard) -> None:
     record = card.record
     place = shown_place(card.place.file, card.place.line)
     put(out, f"{record.title} ({record.paper}; {place})", 0, style="bold")
@@ -31,6 +38,12 @@ def print_property(out: Console, card: PropertyCard, *, details: bool = False) -
     out.print()
     print_paragraph(out, record.idea)
     out.print()
+
+
+def print_property(out: Console, card: PropertyCard, *, details: bool = False) -> None:
+    """Print a property's record. `details` adds the further lemmas and runs."""
+    record = card.record
+    _print_statement(out, card)
     _print_argument(out, card)
     if details:
         _print_details(out, card)
@@ -107,14 +120,12 @@ def print_story(out: Console, run: StoryRun, *, with_claims: bool = True) -> Non
 
 def _print_next(out: Console, card: PropertyCard) -> None:
     record = card.record
-    command = f"next: ionian prove {card.spec} --why"
     removed = record.stories[0].without
     names = [claim.lemmas[0] for claim in record.argument if removed in claim.rules]
     names += [story.title or rule_id(story.without) for story in record.stories[1:]]
     others = [name for name in names if name != record.name] or [rule_id(removed)]
     for name in filter(None, others):
-        print_next(out, f"{command} {shlex.quote(name)}")
-    put(out, "--why also explains each rule and definition; --stats adds details", 0, style="dim")
+        print_next_why(out, card.spec, name)
 
 
 def _print_table(out: Console, rows: Sequence[Sequence[str]], wrapped: int) -> None:

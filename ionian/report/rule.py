@@ -1,4 +1,4 @@
-"""The report of `ionian prove --why RULE`: the rule in the paper, spec, code and proof."""
+"""The report of `ionian why RULE`: the rule in the paper, spec, code and proof."""
 
 from __future__ import annotations
 
@@ -40,12 +40,31 @@ def print_card(out: Console, card: Card, fallen: Dominoes | None = None) -> None
         put(out, f"Proof: without the rule, a step of {action} breaks", 0, style="bold")
         put(out, ", ".join(lemmas), 0, first=2)
     out.print()
+    _print_statement(out, card)
+    print_next(out, f"next: {card.command}")
+
+
+def print_card_briefly(out: Console, card: Card) -> None:
+    """Print a rule, where it is written, and what fails without it."""
+    _print_statement(out, card)
+    out.print()
+    for part, excerpts in (("Spec", card.spec), ("Code", card.code)):
+        if excerpts:
+            put(out, f"{part}: {', '.join(map(place_of, excerpts))}", 0)
+    if card.run is not None:
+        steps = counted(len(card.run.steps), "step")
+        put(out, f"Run: without the rule, {steps} violate {card.run.violates}.", 0)
+    print_next(out, f"next: {card.command}")
+    put(out, "--full adds the source lines, and what fails without the rule", 0, style="dim")
+
+
+def _print_statement(out: Console, card: Card) -> None:
+    record = card.record
     needed = f" (for {', '.join(card.properties)})" if card.properties else ""
     put(out, f"Rule: {card.name}{needed}", 0, style="bold")
     if record is not None:
         put(out, record.cited, 0, first=2)
         put(out, record.why, 0, first=2)
-    print_next(out, f"next: {card.command}")
 
 
 def _print_excerpt(out: Console, part: str, excerpt: Excerpt) -> None:

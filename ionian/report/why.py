@@ -1,4 +1,4 @@
-"""The report of `ionian prove --why`.
+"""The report of `ionian why`.
 
 It shows a step that goes wrong, and then the lemma's place in the proof.
 """
@@ -31,6 +31,7 @@ from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import show
 
 _MOST_OPEN = 4
+_MOST_NEIGHBOURS = 5
 
 
 def print_why(
@@ -58,6 +59,27 @@ def print_why(
         out.print()
     print_place_in_proof(out, found)
     out.print()
+    _print_statement(out, found, records)
+
+
+def print_why_briefly(out: Console, found: Why, records: Sequence[Property]) -> None:
+    """Print a lemma, and the names of its neighbours in the proof."""
+    _print_open(out, found)
+    _print_statement(out, found, records)
+    out.print()
+    neighbours = {
+        "its proof uses": [link.lemma for link in found.needs],
+        "used to prove": [link.obligation.lemma for link in found.needed_by],
+        "rules that it depends on": [f'"{_written(found, rule)}"' for rule in found.rules],
+    }
+    for relation, names in neighbours.items():
+        if distinct := [name for name in dict.fromkeys(names) if name != DEFINED]:
+            put(out, f"{relation}: {', '.join(abridged(distinct, _MOST_NEIGHBOURS))}", 0)
+    put(out, "--full adds the whole lists, and what fails without this lemma", 0, style="dim")
+
+
+def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> None:
+    stated = found.stated
     place = shown_place(stated.place.file, stated.place.line)
     put(out, f"{stated.name}  ({place})", 0, style="bold")
     says, _, reason = (" ".join(part.split()) for part in stated.doc.partition("\n\n"))
@@ -97,23 +119,17 @@ def _written(found: Why, rule: str) -> str:
 def print_place_in_proof(out: Console, found: Why) -> None:
     """Print what a lemma needs and what needs it, and where these lists come from."""
     _print_links(out, found)
+    _print_open(out, found)
+    if found.from_ledger and not found.open:
+        source = f"The lists are from {ledger_of(found.protocol).name}."
+        put(out, f"{source} `ionian prove` checks the proof with Z3.", 0, style="dim")
+
+
+def _print_open(out: Console, found: Why) -> None:
     if found.open:
-        names = abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN)
-        put(
-            out,
-            f"not proved, so these lists may lack lemmas: {', '.join(names)}",
-            0,
-            style="yellow",
-        )
-        put(out, "to see which steps are open, leave out --why", 0, style="dim")
-    elif found.from_ledger:
-        put(
-            out,
-            f"The lists are from {ledger_of(found.protocol).name}. "
-            "Without --why, Z3 checks the proof.",
-            0,
-            style="dim",
-        )
+        names = ", ".join(abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN))
+        put(out, f"not proved, so these lists may lack lemmas: {names}", 0, style="yellow")
+        put(out, "`ionian prove` shows which steps are open", 0, style="dim")
 
 
 def _print_links(out: Console, found: Why) -> None:

@@ -1,6 +1,6 @@
 """Finds the records of the properties that a class has from Raft or Paxos.
 
-`ionian prove --why`, the pages in `proofs/` and the explorer draw on these records.
+`ionian why`, the pages in `proofs/` and the explorer draw on these records.
 """
 
 from __future__ import annotations

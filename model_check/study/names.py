@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from difflib import get_close_matches
+from difflib import SequenceMatcher, get_close_matches
 from shlex import quote
 from typing import Literal
 
@@ -73,6 +73,10 @@ class Names:
             raise self._unknown(text)
         return found
 
+    def likeness(self, text: str) -> float:
+        """How similar the nearest name is, from 0 to 1."""
+        return max(SequenceMatcher(a=_key(text), b=_key(m.name)).ratio() for m in self.all)
+
     def provable(self, text: str) -> str:
         """The name of the lemma or property that a text spells. Any other text stays as it is."""
         found = [m.name for m in self.spelled(text) if m.kind in ("property", "lemma")]
@@ -113,7 +117,7 @@ class Names:
         meant |= {_key(meaning.name): meaning.name for meaning in self.all}
         nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]
         what = "lemma or safety property"
-        instead = "--why without a name lists the names"
+        instead = "to list the names, omit the name"
         if found := next((meaning for meaning in self.all if meaning.name in nearest), None):
             what = "rule" if found.kind == "rule" else what
             instead = f"did you mean `{found.name}`?"

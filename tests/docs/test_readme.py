@@ -71,8 +71,8 @@ COMMANDS = {
         long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "
     ),
     "ionian prove raft": Command(long=True),
-    'ionian prove raft --why "Leader Completeness"': Command(),
-    'ionian prove raft --why "vote once per term"': Command(),
+    'ionian why "Leader Completeness" --full': Command(),
+    'ionian why "vote once per term" --full': Command(),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
     "ionian prove impl raft": Command(long=True),

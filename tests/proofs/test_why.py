@@ -117,7 +117,7 @@ def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
     assert sorted(names) == ["holders_asked", "mutex", "one_owner"]
     assert all(name in text for name in names)
     assert "rules: grant only a free lock" in text
-    assert text.replace("\\ ", "").endswith("--why mutex")
+    assert text.replace("\\ ", "").endswith(f"ionian why mutex --spec {lock}")
 
 
 def test_a_false_part_is_shown_with_its_negation(capsys):

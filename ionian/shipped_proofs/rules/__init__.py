@@ -1,6 +1,6 @@
 """Each rule in the paper, the spec, the code and the proof, and the run that breaks without it.
 
-`card.py` gathers these five for a rule. The pages in `proofs/`, `ionian prove --why`
+`card.py` gathers these five for a rule. The pages in `proofs/`, `ionian why`
 and the explorer show the same cards.
 
 - `excerpts.py` finds a rule's lines. It reads `impl/` as text, and does not import it.

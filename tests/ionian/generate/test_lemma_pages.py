@@ -162,7 +162,8 @@ def test_each_exercise_has_a_folded_answer_with_one_command() -> None:
 )
 def test_a_command_prints_what_is_shown(command, shown, capsys, monkeypatch) -> None:
     monkeypatch.setenv("COLUMNS", "80")
-    assert run([*shlex.split(command), "--jobs", "1"]) == (3 if "open: " in shown else 0)
+    alone = ["--workers", "1"] if command.startswith("prove") else []
+    assert run([*shlex.split(command), *alone]) == (3 if "open: " in shown else 0)
     printed = capsys.readouterr().out
     assert all(part in printed for part in shown.split("...\n")), printed
     assert "node=2" not in printed

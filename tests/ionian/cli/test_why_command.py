@@ -1,0 +1,57 @@
+"""`ionian why` answers on one screen."""
+
+import pytest
+
+from ionian.cli.main import run
+from ionian.proofs import find_proof
+from ionian.shipped_proofs.properties import names_of
+
+
+@pytest.fixture
+def why(capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "80")
+
+    def ask(*words, status=0):
+        assert run(["why", *words]) == status
+        return "".join(capsys.readouterr())
+
+    return ask
+
+
+@pytest.mark.parametrize(
+    "spec",
+    [pytest.param("paxos", marks=pytest.mark.slow), pytest.param("raft", marks=pytest.mark.long)],
+)
+def test_every_answer_fits_and_only_source_code_is_cut(why, spec):
+    for meaning in names_of(find_proof(spec)).all:
+        lines = why(meaning.name, "--spec", spec).splitlines()
+        assert 0 < len(lines) <= 22, meaning.name
+        assert max(map(len, lines)) <= 80, meaning.name
+        if meaning.kind in ("property", "lemma", "rule", "run"):
+            assert "more lines" not in lines[-1], meaning.name
+
+
+@pytest.mark.parametrize(
+    ("words", "part"),
+    [
+        (["Leader", "Completeness"], "spec/raft.py:"),
+        (["agreement"], "spec/paxos.py:"),
+        ([], "election_safety"),
+        (["paxos"], "next: ionian why agreement --spec paxos"),
+    ],
+)
+def test_the_name_chooses_the_proof(why, words, part):
+    assert part in why(*words)
+
+
+def test_a_cut_answer_counts_the_lines_that_full_adds(why):
+    *shown, last = why("handle_append_entries").splitlines()
+    whole = why("handle_append_entries", "--full").splitlines()
+    assert shown == whole[:21]
+    assert last.startswith(f"... {len(whole) - 21} more lines")
+
+
+@pytest.mark.slow
+def test_a_typo_gets_the_nearest_name_of_either_protocol(why):
+    assert "did you mean `agreement`?" in why("agrement", status=2)
+    assert "did you mean `log_matching`?" in why("log maching", status=2)
