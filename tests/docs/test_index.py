@@ -40,9 +40,10 @@ def headings(page: Path) -> set[str]:
 
 
 def test_the_index_names_every_page_once() -> None:
-    table = (ROOT / "README.md").read_text(encoding="utf-8").partition("\n## Pages\n")[2]
-    named = [ROOT / target for target, _ in LINK.findall(table) if target.startswith("docs/")]
-    assert sorted(named) == sorted(ROOT.glob("docs/*.md"))
+    index = ROOT / "docs" / "README.md"
+    links = LINK.findall(index.read_text(encoding="utf-8"))
+    named = [index.parent / target for target, _ in links if not target.startswith("../")]
+    assert sorted([index, *named]) == sorted(ROOT.glob("docs/*.md"))
 
 
 def test_messages_and_comments_name_pages_that_exist() -> None:
