@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 
 from ionian.model_check.symbolic.code.blocks import Definition, Mark
 from ionian.model_check.symbolic.code.syntax import has
 from ionian.model_check.symbolic.code.texts import LOGGING
-from ionian.model_check.symbolic.coverage.names import Names, name_in, within
+from ionian.model_check.symbolic.coverage.names import Names, name_in, path_of, within
 
 _ONLY_READ = {
     "abs", "all", "any", "bool", "countOf", "enumerate", "format", "frozenset", "getattr", "int",
@@ -31,8 +32,7 @@ class Errors:
 
     def found_in(self, function: Definition) -> Iterator[ast.AST]:
         """The parts of a function that do nothing else."""
-        returns = getattr(function, "returns", None)
-        if returns and name_in(returns) == "str" and self._changes_nothing(function):
+        if function in self._describers:
             yield function
         for node in within(function):
             is_logged = isinstance(node, ast.Call) and name_in(node.func) in LOGGING
@@ -41,6 +41,29 @@ class Errors:
             for part in ("body", "orelse"):
                 if isinstance(body := getattr(node, part, None), list):
                     yield from self._raising_end(body)
+
+    @cached_property
+    def _describers(self) -> set[Definition]:
+        """The functions that return a string on which only an error depends."""
+        functions = self._names.functions
+        found = [each for each in functions if self._only_returns_a_string(each.tree)]
+        harmless = {node for each in functions for node in _only_for_errors(each.tree)}
+        nodes = within(*[each.tree for each in functions])
+        called = {node.func for node in nodes if isinstance(node, ast.Call)}
+        uses = {}
+        for each in found:
+            named = set(self._names.uses_of(path_of(each)[-1], each))
+            uses[each.tree] = named if _is_a_property(each.tree) else named & called
+        while True:
+            allowed = harmless.union(within(*uses))
+            kept = {tree: places for tree, places in uses.items() if places <= allowed}
+            if len(kept) == len(uses):
+                return set(kept)
+            uses = kept
+
+    def _only_returns_a_string(self, function: Definition) -> bool:
+        returns = getattr(function, "returns", None)
+        return returns is not None and name_in(returns) == "str" and self._changes_nothing(function)
 
     def _is_a_check(self, node: ast.AST) -> bool:
         """Whether a statement without effect can only raise an error, or pass."""
@@ -81,11 +104,18 @@ class Errors:
                     continue
                 case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                     return False
+                case ast.Attribute() if not self._is_pure_read(node):
+                    return False
                 case ast.AugAssign() | ast.Global() | ast.Nonlocal() | ast.With():
                     return False
                 case ast.Call() if not self._is_pure_call(node, node in raised):
                     return False
         return True
+
+    def _is_pure_read(self, attribute: ast.Attribute) -> bool:
+        """A property counts as pure if it only names and returns values."""
+        getters = filter(_is_a_property, self._names.definitions_of(attribute))
+        return all(self._changes_nothing(each) for each in getters if _acts(each))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
@@ -103,6 +133,41 @@ class Errors:
             is_constructor = getattr(function, "name", "") == "__init__"
             self._is_pure[function] = self.has_no_effect(function, is_constructor)
         return self._is_pure[function]
+
+
+def _only_for_errors(function: Definition) -> set[ast.AST]:
+    """The nodes whose values only say whether there is an error, or go into a message."""
+    nodes = list(within(function))
+    found: set[ast.AST] = set()
+    for node in nodes:
+        match node:
+            case ast.Raise() | ast.Assert():
+                found.update(within(node))
+            case ast.Call(called) if name_in(called) in (*LOGGING, "__init__"):
+                found.update(within(node))
+            case ast.If(test, [*_, ast.Raise()]):
+                found.update(within(test))
+    assignments = [node for node in nodes if isinstance(node, ast.Assign | ast.AnnAssign)]
+    for each in sorted(assignments, key=lambda each: -each.lineno):
+        match each:
+            case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
+                if found.issuperset(node for node in nodes if name_in(node) == name):
+                    found.update(within(each))
+    return found
+
+
+def _acts(function: Definition) -> bool:
+    for node in within(function):
+        match node:
+            case ast.Expr(ast.Call()) | ast.AugAssign():
+                return True
+            case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
+                return True
+    return False
+
+
+def _is_a_property(function: Definition) -> bool:
+    return "property" in map(name_in, getattr(function, "decorator_list", ()))
 
 
 def _never_returns(function: Definition) -> bool:

@@ -53,6 +53,7 @@ class Names:
         self._uses: dict[str, list[ast.AST]] = defaultdict(list)
         self._modules: dict[ast.AST, str] = {}
         self._by_name = {function.name: function for function in functions}
+        self._in_classes = {each.tree for each in functions if len(path_of(each)) > 1}
         for function in functions:
             *owner, name = path_of(function)
             is_constructor = owner and name in ("__init__", "__post_init__", "__new__")
@@ -76,6 +77,11 @@ class Names:
         """The functions that a name may mean. That of a class means its constructors."""
         own = self._in_its_own_module(node)
         return [each.tree for each in ([own] if own else self._definitions[name_in(node)])]
+
+    def is_a_method(self, function: Definition) -> bool:
+        """Whether a call passes its first argument implicitly."""
+        is_static = "staticmethod" in map(name_in, getattr(function, "decorator_list", ()))
+        return function in self._in_classes and not is_static
 
     def uses_of(self, name: str, function: Marked) -> list[ast.AST]:
         """The nodes with a name that may lead to a function, except for those within it."""

@@ -36,13 +36,48 @@ def _truth_of(value: object) -> bool | None:
     return value.value if isinstance(value, _Partly) else bool(value)
 
 
+def _bound(
+    call: ast.Call, parameters: ast.arguments, is_a_method: bool
+) -> Iterator[tuple[ast.arg, ast.expr]]:
+    """Each parameter with what it may get. An unpacked argument may go to any of them."""
+    positional = [*parameters.posonlyargs, *parameters.args][is_a_method:]
+    yield from zip(positional, call.args, strict=False)
+    unpacked = [each for each in call.args if isinstance(each, ast.Starred)]
+    for parameter in (*positional, *parameters.kwonlyargs):
+        named = [each.value for each in call.keywords if each.arg in (None, parameter.arg)]
+        yield from [(parameter, argument) for argument in (*unpacked, *named)]
+
+
 class Switch:
     """A feature that is off. `off` has the values of the fields and parameters that say so."""
 
     def __init__(self, off: Mapping[str, object], names: Names) -> None:
-        self.off = dict(off)
         self._names = names
         self._results: dict[Definition, object] = {}
+        self.namesakes: set[ast.arg] = set()
+        """The parameters that have the name of a switch, but may get another value."""
+        self._propagate(off)
+        while off and (found := set(self._passed_other_values()) - self.namesakes):
+            self.namesakes |= found
+            self._propagate(off)
+
+    def _passed_other_values(self) -> Iterator[ast.arg]:
+        for caller in self._names.functions:
+            for parameter, argument in self._arguments_in(caller.tree):
+                if parameter.arg in self.off:
+                    value = _Function(self, caller.tree).value_or_literal(argument)
+                    if value != self.off[parameter.arg]:
+                        yield parameter
+
+    def _arguments_in(self, caller: Definition) -> Iterator[tuple[ast.arg, ast.expr]]:
+        for node in within(caller):
+            if isinstance(node, ast.Call):
+                for called in self._names.definitions_of(node.func):
+                    yield from _bound(node, called.args, self._names.is_a_method(called))
+
+    def _propagate(self, off: Mapping[str, object]) -> None:
+        self.off = dict(off)
+        self._results.clear()
         while off and (derived := self._derived_fields()):
             self.off |= derived
             self._results.clear()
@@ -84,7 +119,8 @@ class _Function:
         parameters = [node.arg for node in self._nodes if isinstance(node, ast.arg)]
         stored = [name_in(node) for node in self._nodes if isinstance(node, ast.Name)]
         kept = [name for name in parameters if name in switch.off and f"{name}=" not in stored]
-        self._locals = {name: switch.off[name] for name in kept}
+        namesakes = {each.arg for each in switch.namesakes if each in self._nodes}
+        self._locals = {name: switch.off[name] for name in kept if name not in namesakes}
         for target, value in sorted(self._assignments(), key=lambda pair: pair[0].lineno):
             is_local = isinstance(target, ast.Name) and target.id not in parameters
             if is_local and stored.count(name_in(target)) == 1:
@@ -131,14 +167,14 @@ class _Function:
             return _Partly.UNKNOWN
         dead = set(within(*self.dead_parts()))
         returns = [node for node in self._nodes if isinstance(node, ast.Return)]
-        read = self._value if dead.isdisjoint(returns) else self._value_or_literal
+        read = self._value if dead.isdisjoint(returns) else self.value_or_literal
         values = {read(node.value or ast.Constant(None)) for node in returns if node not in dead}
         return values.pop() if len(values) == 1 else _Partly.UNKNOWN
 
     def _truth(self, node: ast.expr) -> bool | None:
         return _truth_of(self._value(node))
 
-    def _value_or_literal(self, node: ast.expr) -> object:
+    def value_or_literal(self, node: ast.expr) -> object:
         return node.value if isinstance(node, ast.Constant) else self._value(node)
 
     def _value(self, node: ast.expr) -> object:
@@ -151,7 +187,7 @@ class _Function:
             case ast.Call(called):
                 return self._switch.result_of(called)
             case ast.IfExp(test, then, otherwise) if self._truth(test) is not None:
-                return self._value_or_literal(then if self._truth(test) else otherwise)
+                return self.value_or_literal(then if self._truth(test) else otherwise)
             case ast.NamedExpr(_, value):
                 return self._value(value)
             case ast.UnaryOp(ast.Not(), operand) if (truth := self._truth(operand)) is not None:

@@ -21,6 +21,9 @@ EXCLUSIONS = {
 }
 NEVER, HARM = "self.count < 0", "self.items.clear()"
 SHARE = f"def share_all(self): {HARM}"
+SAFE = "item += 1"
+MODE = f"def mode(self) -> str:\n    if {NEVER}: return 'odd'  # here\n    return ''"
+ACT = f"def act(self, shared):\n    if shared: {HARM}  # here"
 
 
 @pytest.fixture
@@ -68,6 +71,15 @@ def named_lines(proof):
         ),
         ("chosen = share_all", f"{SHARE}  # here"),
         ("pass", "def unused(): return 1  # here"),
+        (f"if mode(self) == 'odd' or item: {SAFE}", MODE),
+        (f"how = mode(self)\nif how or item: {SAFE}", MODE),
+        (f"if outer(self) or item: {SAFE}", f"{MODE}\ndef outer(t) -> str: return mode(t)"),
+        (f"act(self, {NEVER})", ACT),
+        (f"shared = {NEVER}\nact(self, shared=shared)", ACT),
+        (
+            f"x = Box()\nx.size\nif {NEVER}: raise ValueError(x.size)  # here",
+            "class Box:\n    @property\n    def size(self): self.count = 0",
+        ),
     ],
 )
 def test_unreached_code_is_named(prove, add, more):
@@ -100,6 +112,9 @@ def test_unreached_code_is_named(prove, add, more):
         (f"x = Box()\nx.is_on = self.shared > 0\nif x.is_on: {HARM}", "class Box: pass"),
         ("pass", "def limit(): return 3\nLIMIT = limit()"),
         ("if self.count < -7: return", ""),
+        ("if fault := mode(self): raise ValueError(fault)", MODE),
+        ("fault = mode(self)\nif fault: raise ValueError(fault)", MODE),
+        ("act(self, self.shared)\nact(self, shared=0)", ACT),
     ],
 )
 def test_excluded_code_is_proved(prove, add, more):
