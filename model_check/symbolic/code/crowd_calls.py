@@ -36,7 +36,7 @@ _HOLDER = "node with the extreme"
 
 def is_crowd(values: object) -> bool:
     """Whether this is such a container, or an iterator over one."""
-    return isinstance(values.source if type(values) is Stream else values, Crowd)
+    return values.has_all_nodes() if type(values) is Stream else isinstance(values, Crowd)
 
 
 def rows_of(values: Crowd | Stream, reads_all: bool = False) -> Rows:
@@ -147,13 +147,12 @@ def with_crowds(
 
 def fills(into: object, source: object, kind: str) -> bool:
     """Whether `collected` is for this loop."""
-    return (
-        isinstance(source, Crowd) and type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
-    )
+    is_that_kind = type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
+    return is_that_kind and is_crowd(resolve(source))
 
 
 def collected(
-    into: List | Set | Dict, source: Crowd, round_for: Callable[[Any], Any], may_skip: bool
+    into: List | Set | Dict, source: Crowd | Stream, round_for: Callable[[Any], Any], may_skip: bool
 ) -> Crowd:
     """The container after a loop whose rounds each add an item (`node_loops.py`).
 
@@ -162,7 +161,8 @@ def collected(
     before = into.copy()
     into.changes()
     setattr(into, into.parts[0], Opaque())
-    rows = source.yielded().each(lambda x: round_for(x)[0], round_for if may_skip else None)
+    rows = rows_of(resolve(source), reads_all=True)
+    rows = rows.each(lambda x: round_for(x)[0], round_for if may_skip else None)
     if isinstance(before, Set):
         return CrowdSet(as_set(rows)).union(before)
     if not isinstance(before, Dict):

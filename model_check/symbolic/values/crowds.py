@@ -179,6 +179,9 @@ class CrowdList(CrowdTuple):
         self.falls = None
         return self
 
+    def copy(self) -> CrowdList:
+        return CrowdList(self.rows)
+
     def extend(self, items: object) -> None:
         self.__iadd__(CrowdList(items.yielded()) if isinstance(items, Crowd) else items)
 
@@ -257,6 +260,9 @@ class CrowdFrozenSet(Crowd):
     def __gt__(self, other: object) -> bool:
         return all_of(self >= other, self != other)
 
+    def copy(self) -> Crowd:
+        return self.union()
+
     def union(self, *others: object) -> Crowd:
         found = self._made(self, Set({}), any_of)
         for other in others:
@@ -311,6 +317,11 @@ class CrowdSet(CrowdFrozenSet):
 
     def discard(self, node: object) -> None:
         self._become((self - Set(members_of([node]))).rows)
+
+    def remove(self, node: object) -> None:
+        if not self.has(node):
+            raise KeyError(node)
+        self.discard(node)
 
 
 class Union(OfAllNodes):

@@ -177,14 +177,21 @@ class Stream(Lazy):
         self._iterator = iter(())
         return found
 
+    def has_all_nodes(self) -> bool:
+        """Whether it reads a crowd, perhaps through other iterators, and has not begun."""
+        if type(self.source) is Stream:
+            return self.source.has_all_nodes()
+        return isinstance(self.source, Crowd) and self._iterator is None
+
     def of_all_nodes(self, reads_all: bool = False) -> Rows:
         """All items, if the source is a crowd. Unless Python reads all, the rest has no model."""
         self._begin()
         self.changes()
-        crowd = self.source
-        assert isinstance(crowd, Crowd), "the caller has asked for that"
+        source = self.source
+        assert isinstance(source, Crowd | Stream), "the caller has asked for that"
         self.source = Opaque()  # its functions must not read it
-        found = crowd.yielded().each(self.make, self.keep)
+        rows = source.of_all_nodes(reads_all) if isinstance(source, Stream) else source.yielded()
+        found = rows.each(self.make, self.keep)
         if reads_all:
             self.source, self._iterator = (), iter(())
         return found

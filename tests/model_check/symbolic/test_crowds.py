@@ -43,7 +43,8 @@ FORMS = {
         "(G == G)", "(G != ())", "(G == (K,))", "(sorted(G) == sorted(G))", "(6 in g)",
         "(S == S)", "(S <= S)", "(S > S)", "S.issubset(G)", "len(G + G)", "len({*G, *G})",
         "len([n for n in [*G, *G] if n > 2])", "has_above(G, 3)", "first_above([*g, *h], 3)",
-        "len(some_of(G, s))",
+        "len(some_of(G, s))", "len(filled(iter(G)))", "len(L.copy())", "len(without(S, K))",
+        "len([n for n in (m + 1 for m in G) if n > 3])", "read_twice(iter(G))",
     ],
     "G": ["g", "h", "tuple(S)", "(G + G)"],
     "S": [
@@ -76,6 +77,14 @@ def changed(nodes, comes, goes):
     nodes.add(comes)
     if comes < goes: nodes.discard(goes)
     return nodes
+
+def without(nodes, node):
+    nodes = set(nodes).copy()
+    nodes.remove(node)
+    return nodes
+
+def read_twice(nodes):
+    return len([n for n in nodes]) + len(list(nodes))
 
 def emptied(nodes):
     nodes = set(nodes)
