@@ -67,8 +67,8 @@ class Limit:
 
 OF_THE_ENGINE = (
     Limit(
-        "arguments and the fields of messages have their declared types",
-        "The proof makes no call with a value of another type.",
+        "arguments and message fields have exactly their declared types",
+        "A subclass counts as another type. A test shows that Raft refuses `True` as a member.",
     ),
     Limit(
         "no handler of a logger uses a node or raises an error",

@@ -197,6 +197,19 @@ def test_an_iterable_is_also_a_collection(test):
 
 
 @pytest.mark.long
+def test_a_comprehension_may_read_an_iterable():
+    with edited(Edit("raft.core", "list(learners)", "[n for n in learners]")):
+        assert prove_calls("raft", "change_members, not leading", nodes=DEFAULT_NODES)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("module", "name"), [("raft.membership", "n"), ("raft.config", "v")])
+def test_true_is_no_id(module, name):
+    with edited(Edit(module, f"type({name}) is not int", f"not isinstance({name}, int)")):
+        assert "cannot encode" in refuted("encoding")
+
+
+@pytest.mark.long
 def test_a_mistake_that_needs_a_long_log_is_open():
     with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
         (doubt,) = prove_calls("raft", "start", nodes=DEFAULT_NODES).doubts

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import combinations, product
 from typing import cast
 
-from ionian.impl.raft import Snapshot, removal
+from ionian.impl.raft import Config, MemoryStorage, Raft, Snapshot, removal
 from ionian.impl.raft import members as real
 from ionian.impl.raft.members import MARK, Members
 from ionian.impl.raft.quorum import Voters
@@ -151,6 +151,35 @@ def encoding(nodes: int) -> None:
     if now.is_symbolic:
         now.path.search.dependencies.add(EVERYTHING)
     run_test(_test_encoding)
+    run_test(_test_true_as_an_id, reaches=False)
+
+
+def _test_true_as_an_id() -> None:
+    """True is an integer, and equals the id 1. But as a string it is no number."""
+    for first, voters, learners in ((2, [True], []), (2, [2], [True]), (True, [2], [])):
+        try:
+            found = _after_a_change(first, voters, learners)
+        except Exception:  # a refusal, or a fault that the obligation of its call reports
+            continue
+        if result(real.members_in, result(found.encode)) != found:
+            now.run.show("members", found.__repr__)
+            now.run.claim("A node refuses an id that it cannot encode.", False)
+
+
+def _after_a_change(first: int, voters: Sequence[int], learners: Sequence[int]) -> Members:
+    """The members, after the only voter has elected itself and begun a change."""
+    config, storage = Config(int(first), (first,), dynamic_members=True), MemoryStorage()
+    node = Raft(config, storage, lambda _: 0)
+    for _ in range(3 * config.election_ticks):
+        node.tick()
+        work = node.ready()
+        if work.hard_state:
+            storage.set_hard_state(work.hard_state)
+        if work.entries:
+            storage.append(work.entries)
+        node.advance()
+    node.change_members(voters, learners)
+    return node.members
 
 
 def _test_encoding() -> None:
