@@ -26,7 +26,7 @@ from ionian.model_check.symbolic.values.containers import (
     of_another_class,
     taken_for,
 )
-from ionian.model_check.symbolic.values.lists import List, length
+from ionian.model_check.symbolic.values.lists import List, length, sorted_list
 from ionian.model_check.symbolic.values.rows import (
     Rows,
     as_set,
@@ -86,12 +86,17 @@ class Crowd(OfAllNodes):
     def __bool__(self) -> bool:
         return bool(self.is_filled())
 
+    def _present_items(self) -> list[object]:
+        if self.rows.repeats > 0:
+            raise Undecided("this use of a sequence that may repeat an id many times has no model")
+        return [item for present, item in self.watched_items() if present]
+
     def __iter__(self) -> Iterator[object]:
         """Only a bounded cluster can list its items. They then come in every order."""
         if not self.rows.cluster.is_bounded:
             refuse(f"this use of a {self.stands_for.__name__} of nodes")
         version = self.version()
-        waiting = [item for present, item in self.watched_items() if present]
+        waiting = self._present_items()
         while waiting:
             yield waiting.pop(resolve(one_of("next item", *range(len(waiting)))))
             if self.version() is not version:
@@ -144,6 +149,11 @@ class CrowdTuple(Crowd):
 
     __radd__ = __add__
 
+    def __getitem__(self, index: object) -> object:
+        if not self.rows.cluster.is_bounded:
+            refuse("`[]` of a symbolic tuple")
+        return tuple(iter(self))[cast("int", index)]
+
     def __eq__(self, given: object) -> bool:
         other = resolve(given)
         if type_of(other) is not self.stands_for:
@@ -195,10 +205,10 @@ class CrowdList(CrowdTuple):
         self.changes()
         self.falls = reverse
 
-    def __getitem__(self, index: object) -> int:
+    def __getitem__(self, index: object) -> object:
         """The value that so many items reach, and fewer exceed."""
         if self.falls is None or not is_int(index):
-            refuse("a position in a list of nodes")
+            return self._listed()[index]
         go_through_all_nodes()
         size = self.rows.size()
         index = index + size if index < 0 else index
@@ -210,6 +220,13 @@ class CrowdList(CrowdTuple):
         exceed = sum(all_of(present, as_int(item) > found) for present, item in self.rows.cases())
         now.run.define(all_of(exceed <= above, above < reach))
         return found
+
+    def _listed(self) -> List:
+        if not self.rows.cluster.is_bounded:
+            refuse("a position in a list of nodes")
+        if self.falls is None:
+            return List(list(iter(self)))
+        return sorted_list(self._present_items(), reverse=self.falls)
 
 
 class CrowdFrozenSet(Crowd):

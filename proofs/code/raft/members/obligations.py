@@ -51,6 +51,10 @@ Call = Callable[[World, JudgeOfMembers], None]
 def change_members(w: World, judge: JudgeOfMembers) -> None:
     """The caller names any integers as voters and learners, in any kind of collection."""
     ids, before = judge.scene.voters, w.mine.log.last
+    # As in all other calls, the node knows only valid ids. The claim below keeps it so.
+    members = judge.scene.encoding.groups(w.node.log.configurations.latest).nodes
+    known = map(any_of, members, flags_of(ids, w.node.progress))
+    now.run.assume(all_of(*map(implies, known, map(is_valid, ids))))
     voters, learners = Listed.any(ids, "voters"), Listed.any(ids, "learners")
     judge.goal = Goal(voters.nodes.flags, learners.nodes.flags)
     now.run.show("named", lambda: f"voters {voters.as_list()}, learners {learners.as_list()}")
