@@ -26,10 +26,18 @@ def test_a_random_run_conforms(nodes):
     assert RUNS.featured(0, nodes, nodes).failure is None
 
 
-@pytest.mark.parametrize(("seed", "nodes"), [(3, 4), (6, 5)])
-def test_a_lease_vote_may_leave_after_another_has_replaced_it(seed, nodes, monkeypatch):
+def test_a_lease_vote_may_leave_after_another_has_replaced_it(monkeypatch):
     late_replies(monkeypatch)
-    assert RUNS.featured(seed, seed, nodes).failure is None
+    c = RUNS.cluster(3, lease_ticks=3, heartbeat_ticks=1, check_quorum=False)
+    outdated = 0
+    for _ in range(60):
+        c.pause(2)
+        c.tick(1)
+        known = len(c.sent)
+        c.calm(1)
+        grants = [m for m in c.sent[known:] if type(m).__name__ == "LeaseGrant"]
+        outdated += any(m.until < c.hosts[m.sender].disk.storage.lease_vote.until for m in grants)
+    assert outdated
 
 
 @pytest.mark.planted

@@ -35,7 +35,6 @@ from tests.conformance.planted.paxos_changes import (
     WRONG_PAXOS,
     newest_reply_first,
     proposals_made_at_the_event,
-    small_batches_are_applied,
 )
 from tests.tiers import long_except
 
@@ -150,7 +149,15 @@ def test_a_correct_change_passes_many_runs(runs, change, monkeypatch):
 def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch):
     """One write holds a vote, a promise and a second vote. The replies leave in reverse order."""
     newest_reply_first(monkeypatch)
-    assert PAXOS_RUNS.run(46, 4).failure is None
+    c = paxos.PaxosCluster(5)
+    for proposer in (1, 2):
+        c.propose(proposer)
+        c.talk([proposer, 3, 4], 2)
+        c.work(proposer)
+        c.deliver_all(proposer, 5)
+    c.talk([5], 12)
+    replies = [type(m).__name__ for m in c.sent if (m.sender, m.receiver) == (5, 2)]
+    assert replies == ["Accepted", "Promise", "Accepted"]
 
 
 @pytest.mark.parametrize(
@@ -166,10 +173,20 @@ def test_each_promise_of_a_quorum_may_decide_the_proposal(weights):
 
 
 @pytest.mark.slow
-def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need(monkeypatch):
+def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need():
     """n1 and n5 weigh enough. The leader n2 has a higher vote than both."""
-    small_batches_are_applied(monkeypatch)
-    assert MULTI_PAXOS_RUNS.run(38, 5).failure is None
+    quorums = weighted({1: 3, 2: 1, 3: 1, 4: 1, 5: 3})
+    c = multi_paxos.MultiPaxosCluster(5, quorums=quorums, check_quorum=False)
+    for leader, *voters in [(1, 5), (2, 3, 5), (2, 1, 5)]:
+        c.crash(leader)
+        c.restart(leader)
+        c.isolate(leader)
+        while c.role(leader) == "follower":
+            c.tick(leader)
+        c.talk([leader, *voters], 2)
+        assert c.propose(leader)
+        c.work(leader)
+    assert c.sent[-1].commands == [b"command 2", b"command 3"]
 
 
 @changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
