@@ -91,7 +91,7 @@ class ClusterRun:
         """Make the run, and end its faults. Returns your state machine of each node.
 
         It raises an error if a node leaves the spec, if the cluster does not recover, or if a
-        reply differs from that of a state machine that has applied each command without a fault.
+        reply or a final state differs from that of a state machine without faults.
 
         Args:
             machine: Creates an empty state machine.
@@ -119,7 +119,10 @@ class ClusterRun:
             with limits_restored():
                 self.play(cluster)
                 cluster.recover(World(brief=True, same_members=True))
-            return [host.machine.own for host in cluster.hosts.values() if reference]
+            machines = [host.machine for host in cluster.hosts.values() if reference]
+            for compared in machines:
+                compared.compare_state()
+            return [compared.own for compared in machines]
 
     def new_cluster(self, make: type[ScriptedCluster]) -> ScriptedCluster:
         """A cluster with the settings of this run."""
@@ -160,12 +163,15 @@ class _Reference:
             self._replies.append(deepcopy(self._faultless.apply(self.command(due))))
         return self._replies[position]
 
+    def machine_at(self, position: int) -> StateMachine:
+        machine = self.make()
+        for earlier in range(position):
+            machine.apply(self.command(earlier))
+        return machine
+
     def snapshot(self, position: int) -> bytes:
         if position not in self.snapshots:  # a node has compacted at an earlier entry
-            machine = self.make()
-            for earlier in range(position):
-                machine.apply(self.command(earlier))
-            self.snapshots[position] = machine.snapshot()
+            self.snapshots[position] = self.machine_at(position).snapshot()
         return self.snapshots[position]
 
 
@@ -188,6 +194,20 @@ class _ComparedMachine(CommandLog):
                 f"{drawn!r}; a state machine without faults replies {expected!r}"
             )
         return super().apply(command)
+
+    def compare_state(self) -> None:
+        """Equal states need not have equal snapshots, so `==` or equal attributes also suffice."""
+        own, faultless = self.own, self._reference.machine_at(len(self.commands))
+        found, expected = own.snapshot(), faultless.snapshot()
+        if (
+            found != expected
+            and own != faultless
+            and own.__getstate__() != faultless.__getstate__()
+        ):
+            raise AssertionError(
+                f"after {self._since}, n{self._node} ends with the state {found!r}; "
+                f"a state machine without faults has {expected!r}"
+            )
 
     def snapshot(self) -> bytes:
         self._reference.snapshots[len(self.commands)] = self.own.snapshot()

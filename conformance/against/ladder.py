@@ -18,7 +18,6 @@ from ionian.model_check.shared.words.wording import abridged, counted, listed, n
 
 PROOF_NODES = 3
 """From this size of the runs on, the proof is the default one, for any size."""
-"""The proof has this many nodes, unless the runs have fewer. Its paths multiply with each node."""
 
 
 class Rung(NamedTuple):

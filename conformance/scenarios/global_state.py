@@ -7,6 +7,7 @@ so the next run may depend on it. Nothing here resets it: a real process would n
 from __future__ import annotations
 
 import gc
+import random
 import re
 import struct
 import sys
@@ -29,6 +30,10 @@ _CALLABLES = (types.FunctionType, types.MethodType, types.BuiltinFunctionType, t
 _TRANSPARENT = (*_CONTAINERS, *_WRAPPERS, *_CALLABLES, object)
 """The types whose whole state is the objects that they refer to."""
 _PLAIN_BASES = ("enum", "typing", "abc")
+_OF_PYTHON = (
+    *("__builtins__", "__loader__", "__spec__", "__path__", "__warningregistry__"),
+    *("__slotnames__", "__annotations__", "__dataclass_fields__"),
+)
 
 
 class _Holder(NamedTuple):
@@ -62,6 +67,10 @@ class GlobalState:
         if isinstance(value, type | types.ModuleType):
             for attribute, part in _attributes(value).items():
                 self._visit(f"{name}.{attribute}", part)
+            for base in value.__bases__ if isinstance(value, type) else ():
+                self._visit(name, base)
+            if any(part is random for part in vars(value).values()):
+                self._opaque.append(f"{name}.random")
         else:
             for part in _contents(value):
                 self._visit(name, part)
@@ -91,8 +100,7 @@ def _attributes(owner: object) -> dict[str, object]:
     return {
         name: value
         for name, value in vars(owner).items()
-        if (name[:2] != "__" or name[-2:] != "__" or callable(value))
-        and not isinstance(value, types.ModuleType)
+        if name not in _OF_PYTHON and not isinstance(value, types.ModuleType)
     }
 
 
@@ -103,6 +111,7 @@ def _contents(value: object) -> list[object]:
     if isinstance(value, type | types.ModuleType):
         return [*_attributes(value).values()]
     if isinstance(value, Mapping):
-        return [*value, *value.values()]
+        own = getattr(value, "__dict__", None), getattr(value, "default_factory", None)
+        return [*value, *value.values(), *own]
     # Python creates an instance's dictionary on first use, which changes its referents.
     return [getattr(value, "__dict__", None), *gc.get_referents(value)]

@@ -192,6 +192,12 @@ class Runs:
             return planned()
         except _NoStart as stopped:
             return Outcome(0, 0, stopped.failure)
+        except SystemExit as ended:  # its status could be 0
+            frame = traceback.extract_tb(ended.__traceback__)[-1]
+            place = shown_place(frame.filename, frame.lineno or 0)
+            raise IonianError(
+                f"{place}: a node exits the process; raise an error instead"
+            ) from None
 
     def _start(self, nodes: int, seed: int, **settings: Any) -> ScriptedCluster:
         play = Play(self.cluster, nodes, seed, settings)
@@ -238,7 +244,7 @@ class Runs:
 
         def impatient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             # Lasting faults are only survivable with the defaults, such as CheckQuorum.
-            return drawn if self.make_node else random.choice([{}, {}, drawn]) | IMPATIENT
+            return random.choice([{}, {}, drawn]) | IMPATIENT if self.draw_features else drawn
 
         def undefended(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             return {**self.scenario_settings} if random.random() < 0.7 else drawn | IMPATIENT
@@ -318,7 +324,11 @@ class Runs:
 
     def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
         """A run while a second cluster with other settings works in the same process."""
-        cluster = self._start(nodes, seed, **self.draw_settings(Random(f"two clusters {seed}")))
+        random = Random(f"two clusters {seed}")
+        settings = self.draw_settings(random)
+        if self.draw_features is not None and seed % 4 != 2:
+            settings |= self.draw_features(random, 1) | self.draw_features(random, 1)
+        cluster = self._start(nodes, seed, **settings)
         outcome = self._followed(partial(two_clusters, cluster), cluster.checker, cluster.play)
         if outcome.failure is None:
             return outcome

@@ -8,9 +8,12 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from ionian.conformance.judges.ending import leader_of
+from ionian.conformance.judges.violation import BrokenDuty
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.quorums import Weighted
-from ionian.conformance.scenarios.situations import elect_among, pass_time, reboot, rest
+from ionian.conformance.scenarios.situations import elect_among, pass_time, rest
+from ionian.model_check.traces.reasons import Reason
 
 _SMALL, _LARGE = 2, 1 << 20
 
@@ -18,19 +21,46 @@ _SMALL, _LARGE = 2, 1 << 20
 def two_clusters(c: ScriptedCluster) -> None:
     """A second cluster in this process has the same node ids, but other settings.
 
-    It acts before each step of the checked cluster, so it is the first and the latest writer of
-    any shared state. In the second round it has another size, too.
+    It starts and acts before each step of the checked cluster, so it is the first and the latest
+    writer of any shared state. The checked cluster must send just what it sends alone.
     """
     nodes = len(c.hosts)
-    for size in (nodes, 1 if nodes > 1 else 3):
+    for step, size in ((_elect, nodes), (_serve, nodes), (_fail_over, 1 if nodes > 1 else 3)):
         with hurried():
             other = type(c)(size, **_other_settings(c, size))
-        for step in (_elect, _serve):
-            # The other cluster has no checker, so an error in it could not be explained.
-            with suppress(Exception):
-                step(other)
-            step(c)
-        reboot(c, 1)
+        # The other cluster has no checker, so an error in it could not be explained.
+        with suppress(Exception):
+            _elect(other)
+            other.propose(1)
+            other.calm(3)
+        step(c)
+    alone = _sent_alone(c)
+    # Code with a random generator of its own differs from itself, too.
+    if alone != repr(c.sent) and all(_sent_alone(c) == alone for _ in range(3)):
+        wrong = "the same events cause other messages if the second cluster is absent"
+        reason = Reason(wrong, "Clusters in one process do not affect each other.")
+        raise BrokenDuty(c.checker.events, "the run ends", reason=reason)
+
+
+def _sent_alone(c: ScriptedCluster) -> str:
+    with hurried():
+        alone = c.play().cluster()
+    alone.call(c.moves)
+    return repr(alone.sent)
+
+
+def _fail_over(c: ScriptedCluster) -> None:
+    """The leader hears nobody, and its successor waits for its lease."""
+    if leader := leader_of(c):
+        pass_time(c, [leader], 2 * c.hosts[leader].config.election_ticks + 1)
+        c.propose(leader)
+        c.work(leader)
+        c.deliver_all(leader, 1 + leader % len(c.hosts))
+        c.isolate(leader)
+        others = rest(c, leader) or [leader]
+        c.propose(elect_among(c, others))
+        pass_time(c, others, 2 + c.hosts[leader].config.lease_ticks)
+    _serve(c)
 
 
 def _elect(c: ScriptedCluster) -> None:
@@ -40,8 +70,7 @@ def _elect(c: ScriptedCluster) -> None:
 
 def _serve(c: ScriptedCluster) -> None:
     for n in rest(c)[:2]:
-        c.propose(n)
-        c.read(n)
+        c.call([(name, n) for name in ("read", *["propose"] * 3, *c.optional_events())])
     pass_time(c, rest(c), 2)
 
 
@@ -50,10 +79,16 @@ def _other_settings(c: ScriptedCluster, nodes: int) -> dict[str, Any]:
     for name, value in settings.items():
         if isinstance(value, bool):
             settings[name] = not value
+        elif name in ("max_drift", "max_clock_error"):
+            settings[name] = 0 if value else 0.5
+        elif name == "lease_ticks":
+            settings[name] = 7 if value > 7 else 20
         elif name.endswith("_ticks"):
             settings[name] = 3 * value
         elif isinstance(value, int) and name.startswith("max_"):
             settings[name] = _LARGE if value < 100 else _SMALL
+    if c.protocol == "raft" and settings.pop("spares", None) is None:
+        settings["spares"] = 0
     if hasattr(c.hosts[1].config, "quorums"):
         settings["quorums"] = Weighted((nodes, *[1] * (nodes - 1)))  # n1 alone is a quorum
     return settings

@@ -20,6 +20,11 @@ class KeepsOldState(CommandLog):
         self.commands += data.split()
 
 
+class SilentlyKeepsOldState(KeepsOldState):
+    def apply(self, command):
+        super().apply(command)
+
+
 class ForgetsItsVote(FileStorage):
     def set_hard_state(self, hard_state):
         super().set_hard_state(type(hard_state)(hard_state.current_term, None))
@@ -57,6 +62,7 @@ def test_each_node_has_applied_the_drawn_commands(run):
     ("wrong", "said"),
     [
         ({"machine": KeepsOldState}, "after restoring the snapshot"),
+        ({"machine": SilentlyKeepsOldState}, "ends with the state"),
         ({"storage": ForgetsItsVote}, "the storage had synced"),
     ],
 )

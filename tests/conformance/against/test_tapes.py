@@ -116,6 +116,9 @@ def counter():
         count += 1
     return counted
 HANDLERS = {"count": counter()}
+__memo__ = {}
+class Table(type("Base", (dict,), {"seen": []})): pass
+TABLE = Table()
 remember = {}.setdefault
 """
 
@@ -140,6 +143,9 @@ def sharing(source, monkeypatch):
         "HANDLERS['count']()",
         "counter.last = 1",
         "remember(1, 2)",
+        "__memo__[1] = 1",
+        "TABLE.last = 1",
+        "Table.seen.append(1)",
         "DEEP[0][0][0][0][0][0][0][0]['a'] = 2",
     ],
 )
@@ -153,10 +159,10 @@ def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
 
 @pytest.mark.parametrize(
     "value",
-    ["functools.cache(len)", "itertools.count()", "random.Random().random", "bytearray(1)"],
+    ["functools.cache(len)", "itertools.count()", "__import__('random').random", "bytearray(1)"],
 )
 def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
-    _, shared = sharing(f"import functools, itertools, random\nHELD = [{value}]", monkeypatch)
+    _, shared = sharing(f"import functools, itertools\nHELD = [{value}]", monkeypatch)
     assert shared.has_changed()
 
 

@@ -8,6 +8,8 @@ import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX
 from ionian.conformance.scenarios.generator import Corpus
+from ionian.impl.raft.lease import Lease
+from ionian.spec.language import IonianError
 from tests.conformance.planted.paxos_mutants import MERGED_FROM_THE_END
 
 RUNS = IMPLEMENTATIONS["multi_paxos"]
@@ -39,3 +41,16 @@ def test_a_bug_that_needs_several_leaders_is_found_early():
     with MERGED_FROM_THE_END.in_place():
         failure = next(filter(None, (RUNS.run(seed, MIX[seed]).failure for seed in range(5))))
     assert failure.play.replay()[0] is None
+
+
+@pytest.mark.planted
+def test_a_value_that_the_latest_cluster_overwrites_is_found(monkeypatch):
+    waits = []
+    monkeypatch.setattr(Lease, "wait", property(lambda _: waits[-1], lambda _, w: waits.append(w)))
+    runs = IMPLEMENTATIONS["raft"]
+    assert any(runs.beside_another_cluster(seed, MIX[seed]).failure for seed in range(10))
+
+
+def test_a_node_cannot_end_the_check_with_status_0():
+    with pytest.raises(IonianError, match="exits the process"):
+        RUNS.make(sys.exit)
