@@ -1,6 +1,10 @@
 """Actions in Python's idioms, and a spec around them whose initial states vary in all they read."""
 
 from textwrap import indent
+from types import FunctionType
+
+from ionian import Map, Seq
+from ionian.spec.language.live.conversions import written_code
 
 SPEC = """
 import copy, enum, itertools
@@ -39,6 +43,9 @@ class P(Protocol):
     rows: dict[Node, dict[Node, Term]]
     sets: dict[Node, dict[Node, set[Node]]]
     log: Seq[Index, Term]
+    one: set[Node]
+    two: set[Node]
+    kept: Seq[Index, Term]
 
     def init(self, some: set[Node], t: Term) -> None:
         self.done = self.flag = False
@@ -51,6 +58,7 @@ class P(Protocol):
         self.rows = {k: {m: 0 for m in Node} for k in Node}
         self.sets = {k: {m: set() for m in Node} for k in Node}
         self.log = [] if not some else [t] if len(some) == 1 else [t, 1]
+        self.one, self.two, self.kept = set(), set(), []
 
     @property
     def size(self) -> int: return len(self.some)
@@ -118,3 +126,24 @@ def spec_with(idioms):
     start = "    @action\n    def a{}(self, n: Node) -> None:\n        require(not self.done)\n"
     bodies = (indent(f"self.done = True\n{idiom}\n", " " * 8) for idiom in idioms)
     return SPEC + "".join(start.format(i) + body for i, body in enumerate(bodies))
+
+
+def plain(value):
+    if isinstance(value, Map):
+        return {key: plain(entry) for key, entry in value.items()}
+    if isinstance(value, frozenset):
+        return set(value)
+    return list(value) if isinstance(value, Seq) else value
+
+
+def variables(state):
+    return {name: plain(value) for name, value in state.items()}
+
+
+def as_written(module, state, step):
+    """The variables after the action's own text has run on dictionaries, sets and lists."""
+    frame = object.__new__(module.P)
+    vars(frame).update(variables(state))
+    written = FunctionType(written_code(getattr(module.P, step.action)), vars(module))
+    written(frame, **dict(step.arguments))
+    return vars(frame)

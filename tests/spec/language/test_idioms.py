@@ -1,27 +1,12 @@
 """A rewritten idiom does what its own text does to Python's dictionaries, sets and lists."""
 
-from types import FunctionType
-
 import pytest
 
-from ionian import Map, Seq, SpecError, check
+from ionian import SpecError, check
 from ionian.cli.main import run
 from ionian.model_check.bounded.bmc import bmc
-from ionian.spec.language.live.conversions import written_code
-from tests.spec.language.idiom_specs import IDIOMS, spec_with
+from tests.spec.language.idiom_specs import IDIOMS, as_written, spec_with, variables
 from tests.spec_files import load
-
-
-def plain(value):
-    if isinstance(value, Map):
-        return {key: plain(entry) for key, entry in value.items()}
-    if isinstance(value, frozenset):
-        return set(value)
-    return list(value) if isinstance(value, Seq) else value
-
-
-def variables(state):
-    return {name: plain(value) for name, value in state.items()}
 
 
 @pytest.fixture(scope="module")
@@ -35,11 +20,8 @@ def test_each_step_is_that_of_the_written_code(module):
         successors = list(protocol.successors(state))
         assert len(successors) == 2 * len(IDIOMS)
         for step, after in successors:
-            frame = object.__new__(module.P)
-            vars(frame).update(variables(state))
-            written = FunctionType(written_code(getattr(module.P, step.action)), vars(module))
-            written(frame, **dict(step.arguments))
-            assert vars(frame) == variables(after), IDIOMS[int(step.action[1:])]
+            expected = as_written(module, state, step)
+            assert expected == variables(after), IDIOMS[int(step.action[1:])]
 
 
 @pytest.mark.slow
