@@ -19,12 +19,13 @@ from ionian.spec.language.fixed_constants import number
 from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.narrowing import after
 from ionian.spec.language.plain_values import conversion_to
-from ionian.spec.language.syntax import stored_names, uses_of_list, written_out
+from ionian.spec.language.syntax import Parsed, stored_names, uses_of_list, written_out
 from ionian.spec.language.tuples import is_split, rebuilt
 from ionian.spec.language.types import INT, MapType, SeqType, SetType, Type, closure, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 _COPYING = ("set", "Set", "frozenset", "list", "tuple", "dict", "copy", "deepcopy")
+_CONTAINER = SetType | SeqType | MapType
 _NEW = ir.SetExpr | ir.SetComprehension | ir.SetOperation | ir.EmptySeq | ir.Append | ir.Part
 
 
@@ -163,16 +164,13 @@ class LocalNames(ExpressionParser):
         lets = [let for name, value in values.items() for let in self._let(node, name, value)]
         self.env.plain_sets |= {self.env.locals[name][0] for name in plain}
         for name, text in texts.items():
-            if any(
-                isinstance(t, SetType | SeqType | MapType) for t in closure([values[name].type])
-            ):
-                self._note_sharing(name, text, values[name])
+            self._note_sharing(name, text, values[name])
         return lets
 
     def _note_sharing(self, name: str, text: ast.expr, value: ir.Expr) -> None:
         """Remember which other names and variables may hold the same object as a name."""
         env = self.env
-        for shared in sorted(set(_shared_by(text)) - {name}):
+        for shared in sorted(set(_shared_by(text, value)) - {name, *env.states}):
             if shared.endswith("()"):
                 variables = [
                     f"self.{read.variable}" for read in _results(value) if isinstance(read, ir.Read)
@@ -184,7 +182,18 @@ class LocalNames(ExpressionParser):
             env.aliases |= {shared: name, name: shared}
             if shared.partition(".")[0] in env.states or shared in env.origins:
                 is_entry = isinstance(text, ast.Attribute | ast.Subscript)
+                is_entry = is_entry and isinstance(value, ir.Read | ir.Entry | ir.Unwrap)
+                is_entry = is_entry and shared not in env.locals
                 env.origins[name] = ast.unparse(text) if is_entry else ""
+
+    def note_stored(self, target: ast.expr, text: ast.expr, value: ir.Expr) -> None:
+        """Remember the local sets and lists that a variable now holds, too."""
+        for name in filter(self._is_collection, _shared_by(text, value)):
+            self.env.origins[name] = ast.unparse(target) if isinstance(text, ast.Name) else ""
+            self.env.aliases[ast.unparse(target).partition("[")[0]] = name
+
+    def _is_collection(self, name: str) -> bool:
+        return name in self.env.locals and isinstance(self.env.locals[name][1], SetType | SeqType)
 
     def _list(self, node: ast.stmt, name: str, entries: ast.ListComp) -> list[ir.Let]:
         """A list as the set of its entries and their number. Empty if the method needs more."""
@@ -208,8 +217,10 @@ class LocalNames(ExpressionParser):
         for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
             name = ast.unparse(change.target)
             self.refuse_change_of_alias(change, name)
-            if name in self.env.aliases and self._changeable(change.target):
-                found = f"`{name}` and `{self.env.aliases[name]}` may be the same set"
+            other = self.env.aliases.get(name)
+            is_shared = self._is_collection(name) and other in self.env.locals
+            if other and (is_shared or self._changeable(change.target)):
+                found = f"`{name}` and `{other}` may be the same set"
                 self.source.error(change, found, f"write {ast.unparse(written_out(change))}")
             self.source.edits[Site.of(change)] = written_out(change)
 
@@ -320,19 +331,38 @@ def _results(value: ir.Expr) -> list[ir.Expr]:
     return [value]
 
 
-def _shared_by(value: ast.expr) -> list[str]:
-    """The local names and variables whose objects an expression may return without a copy."""
-    match value:
-        case ast.Name() | ast.Attribute():
-            return [ast.unparse(value)]
+def _shared_by(text: ast.expr, value: ir.Expr) -> list[str]:
+    """The local names, variables and calls whose objects a value may hold without a copy."""
+    if not any(isinstance(part, _CONTAINER) for part in closure([value.type])):
+        return []
+    is_nested = isinstance(value.type, MapType) and isinstance(value.type.value, _CONTAINER)
+    own: list[str] = []
+    parts: list[ast.expr] = []
+    match text:
+        case ast.Name():
+            own = [text.id]
+        case ast.Attribute(value=inner):
+            own, parts = [ast.unparse(text)], [inner]
         case ast.Subscript(slice=ast.Slice()):
-            return []
-        case ast.Call(func=function) if ast.unparse(function).rpartition(".")[2] not in _COPYING:
-            return [f"{ast.unparse(function)}()"]
-        case ast.Subscript(value=inner) | Branch(value=inner) | Assigned(value=inner):
-            return _shared_by(inner)
+            pass
+        case ast.Call(func=function):
+            name = ast.unparse(function).rpartition(".")[2]
+            if name in _COPYING:
+                shares = is_nested and name != "deepcopy"
+            else:
+                own = [f"{ast.unparse(function)}()"]
+                shares = not all(isinstance(result, _NEW) for result in _results(value))
+            if shares:
+                parts = [*text.args, *(keyword.value for keyword in text.keywords)]
+                parts += [function.value] if isinstance(function, ast.Attribute) else []
+        case ast.Subscript() | Branch() | Assigned() | Parsed():
+            parts = [text.value]
+        case ast.DictComp() if is_nested:
+            parts = [text.value]
         case ast.IfExp():
-            return _shared_by(value.body) + _shared_by(value.orelse)
-        case ast.Tuple():
-            return [shared for part in value.elts for shared in _shared_by(part)]
-    return []
+            parts = [text.body, text.orelse]
+        case ast.Tuple() | ast.BoolOp():
+            parts = text.elts if isinstance(text, ast.Tuple) else text.values
+        case ast.Dict() if is_nested:
+            parts = text.values
+    return own + [shared for part in parts for shared in _shared_by(part, value)]

@@ -16,6 +16,7 @@ from ionian.spec.language.edge.flow import Flow
 from ionian.spec.language.edge.inlining import Inliner
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.gathering import gathered
+from ionian.spec.language.idioms.templates import names_in
 from ionian.spec.language.live.conversions import Site
 from ionian.spec.language.narrowing import unless_read
 from ionian.spec.language.operators import map_form
@@ -26,6 +27,8 @@ from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
 
 if TYPE_CHECKING:
     from ionian.spec.language.statements import BodyParser
+
+_CHANGES = ("add", "discard", "remove", "update", "clear", "append", "extend", "pop")
 
 
 def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
@@ -69,7 +72,12 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
         ]
         # An earlier iteration may have written to any variable.
         env.known = unless_read(env.known, set(parser.definitions.variables))
+        entries = sorted(env.origins.keys() & stored_names(node.target) & _read_after_change(node))
+        walked = (ast.unparse(e) for e in ast.walk(node.iter) if isinstance(e, ast.Attribute))
+        shared = {v: name for v in walked for name in entries if v not in env.aliases}
+        env.aliases |= shared
         body = (*lets, *parser.block(without_jumps(node.body, ast.Continue)))
+        env.aliases = dict(env.aliases.items() - shared.items())
     if not all(isinstance(binder.domain, ir.SortDomain) for binder in binders):
         parser.definitions.loops_over_sets.add(place)
     binder = binders[0]
@@ -89,6 +97,18 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
     if any(isinstance(part, ir.Append | ir.Concat) for part in ir.walk_all(body)):
         instead = ONE_PER_STEP
     parser.source.error(node, "the result of this `for` may depend on its order", instead)
+
+
+def _read_after_change(loop: ast.For) -> set[str]:
+    """The names that a pass may read after it has changed a set or a list in place."""
+    found: set[str] = set()
+    for node in ast.walk(loop):
+        for block in (getattr(node, "body", []), getattr(node, "orelse", [])):
+            for position, line in enumerate(block if isinstance(block, list) else []):
+                if any(isinstance(e, ast.Attribute) and e.attr in _CHANGES for e in ast.walk(line)):
+                    repeats = isinstance(line, ast.For)
+                    found |= names_in(*block[position if repeats else position + 1 :])
+    return found
 
 
 def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:

@@ -216,8 +216,7 @@ class Stores(LocalNames):
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)
         found = self.kept(value, type_)
-        if isinstance(value, ast.Name) and isinstance(type_, SetType | SeqType):
-            self.env.origins[value.id] = ast.unparse(target)
+        self.note_stored(target, value, found)
         if (
             isinstance(type_, MapType)
             and not keys
