@@ -314,3 +314,6 @@ def test_a_mapping_to_a_protocol_with_other_sorts_is_refused(
     protocol = load_spec(WITHOUT_VALUES).Idle
     with pytest.raises(SpecError, match="Idle must also use the sorts of Consensus: Value"):
         Encoding(protocol)
+    followed = WITHOUT_VALUES.replace("n: Node)", "n: Node, v: Value)")
+    followed = followed.replace("import Consensus", "import Consensus, Value")
+    Encoding(load_spec(followed.replace("(Node,)", "(Node, Value)")).Idle)

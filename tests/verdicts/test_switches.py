@@ -2,7 +2,8 @@
 
 import pytest
 
-from ionian import assert_holds, assert_proved
+from ionian import SpecError, assert_holds, assert_proved
+from ionian.model_check.prove.switched_off import provable_part, refuse_left_off
 from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import (
     ABOVE,
@@ -186,3 +187,18 @@ def test_a_proof_turns_off_only_the_switches_of_configurations(judged, lock):
 def test_a_violation_behind_a_switch_that_the_proof_leaves_off_is_shown(judged, lock):
     status, text, _ = judged(f"prove {lock(with_members(change='self.has[n] = True'))} --jobs 1")
     assert (status, "needs a switch that the proof leaves off" in text) == (1, True)
+
+
+@pytest.mark.slow
+def test_a_counting_fact_lets_a_proof_select_an_action_behind_a_switch(lock):
+    def select(changes):
+        path = str(lock(with_members(), changes))
+        refuse_left_off(provable_part(lambda: find_protocol(path)), ["change"])
+
+    with pytest.raises(SpecError, match="list facts about the configurations in `counting_facts`"):
+        select({})
+    fact = """    counting_facts = ("someone",)
+    def someone(self, some: Set[Node], members: Members) -> bool:
+        return not decides(some, members) or some != Set()
+"""
+    select({"    def init(": f"{fact}    def init("})

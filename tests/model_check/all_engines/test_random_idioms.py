@@ -3,10 +3,10 @@
 import random
 
 import pytest
-from random_plain_python import agree_folded
 
 from ionian import SpecError
 from ionian.spec.language.values import Undefined
+from tests.model_check.bounded.agreement import agree_folded
 from tests.spec.language.idiom_specs import as_written, spec_with, variables
 from tests.spec.language.random_idioms import random_body
 
@@ -22,7 +22,7 @@ def compare(module, chance):
                 with pytest.raises(Undefined):
                     protocol.attempt(state, step)
             else:
-                assert variables(protocol.attempt(state, step)) == expected
+                assert variables(protocol.attempt(state, step)) == expected, module.__file__
     for state in chance.sample(states, 3):
         agree_folded(protocol, state)
 
@@ -42,7 +42,6 @@ def test_an_accepted_action_does_what_its_text_does(seeds, load_spec):
             module = load_spec(spec_with([body]))
         except SpecError:
             continue
-        print(body)
         compare(module, chance)
         accepted += 1
     assert accepted > len(seeds) / 3

@@ -3,6 +3,7 @@
 import pytest
 
 from ionian import SpecError
+from ionian.model_check.prove.provable import check_provable
 from tests.model_check.progress.fair_locks import proof_of
 
 LOCK = """
@@ -80,6 +81,9 @@ def test_an_added_sum_cannot_hide_a_starving_client(bases, load_spec):
 def test_a_sum_in_a_plain_variable_of_a_proof_is_refused(load_spec):
     with pytest.raises(SpecError, match="`seen` could hide a step"):
         proof_of(load_spec(LOCK.replace("History[Client]", "Client")).Proof)
+    variant = LOCK.replace("History[Client]", "Client").replace("(Lock)", "(Lock, variant=True)")
+    for followed in (LOCK, variant):
+        check_provable(load_spec(followed).Proof)
 
 
 def test_history_may_count_in_its_own_sort_and_the_verdict_names_all_assumptions(load_spec):

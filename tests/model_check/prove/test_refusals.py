@@ -10,9 +10,13 @@ import pytest
 import z3
 
 from ionian import check
+from ionian.model_check.prove.arithmetic import arithmetic_of
+from ionian.model_check.prove.definedness import DEFINED
 from ionian.model_check.prove.obligations import Obligation
 from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.why import why
 from ionian.spec.language import SpecError
 from tests.spec.language.refusals import DECLARATIONS, wrong_and_right
 
@@ -174,7 +178,46 @@ def advised(line="pass", variable="", start="", parameter=""):
     return DECLARATIONS + ADVISED.format(**parts)
 
 
+KINDS = "class A(Quorum[Node]): pass\nclass B(Quorum[Node]): pass\n"
+MEETING = "meeting_quorums = ((A, B),)"
+LEMMA = "@lemma('a', uses=('«{}»fine»',))\n    def more(self) -> bool: return True"
+FACT = "counting_facts = ('fact',)\n    def fact(self, q: set[Node]{}) -> bool: return {}"
+
+
+def with_kinds(text, more=""):
+    return text.replace("class P(", f"{KINDS}{more}class P(")
+
+
 ADVICE = {
+    "declare kinds of quorum": with_kinds(
+        advised("require(«len(self.s) > 3»is_quorum(self.s, A)»)", f"«»{MEETING}»")
+    ),
+    "list all its groups": with_kinds(
+        advised(
+            variable=f"«»{MEETING}»\n    @refines(Q)\n"
+            "    def q(self) -> Q: return Q.state_of(s=self.s)"
+        ),
+        advised(variable=MEETING).removeprefix(DECLARATIONS).replace("class P", "class Q"),
+    ),
+    "reserved in this proof; rename": advised(variable="side_conditions = (fine,)")
+    .replace("def fine", "def «fine»good»")
+    .replace("class P(", "import z3\ndef fine(): return z3.BoolVal(True)\nclass P("),
+    "name every sort": advised(variable="order = (Node, «»Term»)", parameter="t: Term"),
+    "leave `order` out": advised(variable="«order = (Node,)»»", parameter="t: Term"),
+    "reserved in proofs; rename": advised().replace("def fine", f"def «{DEFINED}»fine»"),
+    "a lemma; did you mean `fine`": advised(variable=LEMMA.format("fin")),
+    "name an invariant or a lemma": advised(variable=LEMMA.format("x")),
+    "write one of fine": advised(variable="theorems = ('«x»fine»',)"),
+    "make it a field of a record": advised(
+        "require({«self.log»R(self.log)»} != set())", "log: Seq[Index, bool]", "self.log = []"
+    ).replace("class P(", "@record\nclass R: log: Seq[Index, bool]\nclass P("),
+    "must name Index after": advised(
+        "require(self.x[n])",
+        variable="x: dict[Node, Seq[Index, bool]]; order = («Index, Node»Node, Index»)",
+        start="self.x = {k: [] for k in Node}",
+    ),
+    "use only its parameters": advised(variable=FACT.format("", "«all(k in q for k in q)»q <= q»")),
+    "sets of one sort": advised(variable=FACT.format("«, n: Node»»", "q <= q")),
     "collect the elements": advised(
         "require(«sum(k in self.s for k in Node) <= 1»all(a == b for a in self.s for b in self.s)»)"
     ),
@@ -206,9 +249,47 @@ ADVICE = {
 }
 
 
+def encode(protocol):
+    check_provable(protocol)
+    list(Prover(protocol, frozenset(), Limits()).encoding.queries(Obligation("act", "fine")))
+    for refutation in arithmetic_of(protocol).values():
+        refutation()
+
+
 @pytest.mark.parametrize("advice", ADVICE)
 def test_the_advice_works(advice, load_spec):
     wrong, right = wrong_and_right(ADVICE[advice])
     with pytest.raises(SpecError, match=re.escape(advice)):
-        check_provable(load_spec(wrong).P)
-    check_provable(load_spec(right).P)
+        encode(load_spec(wrong).P)
+    encode(load_spec(right).P)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "advice", "right"),
+    [
+        (Selection(("fin",)), "did you mean `fine`", Selection(("fine",))),
+        (Selection((), ("ac",)), "did you mean `act`", Selection((), ("act",))),
+        (Selection(("fine",), ("implied",)), "with one of init", Selection(("fine",), ("init",))),
+        (Selection(("fine",), ("implied",)), "or leave it out", Selection(("fine",))),
+        (Selection(("follows",), ("act",)), "leave out --action", Selection(("follows",))),
+    ],
+)
+def test_the_advice_for_a_selection_works(wrong, advice, right, load_spec):
+    claims = """    theorems = ("follows",)
+    @invariant
+    def follows(self) -> bool: return True
+    @invariant
+    def empty(self) -> bool: return not self.s
+"""
+    protocol = load_spec(advised("self.s.add(n)") + claims).P
+    with pytest.raises(SpecError, match=advice):
+        wrong.of(protocol)
+    assert right.of(protocol)
+
+
+@pytest.mark.slow
+def test_the_advice_for_the_name_of_a_lemma_works(load_spec):
+    protocol = load_spec(advised()).P
+    with pytest.raises(SpecError, match="did you mean `fine`"):
+        why(lambda: protocol, "fin")
+    why(lambda: protocol, "fine")

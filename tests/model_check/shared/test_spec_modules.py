@@ -7,6 +7,7 @@ import os
 import py_compile
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -93,8 +94,12 @@ def test_the_witness_alone_catches_stale_bytecode(head, file, old, new, tmp_path
         del sys.modules[name]
     with pytest.raises(
         SpecError, match=rf"{file}:1:1: Python runs an older text of this file; delete .*\.pyc"
-    ):
+    ) as caught:
         importlib.import_module("counter").Counter()
+    Path(caught.value.message.partition("delete ")[2]).unlink()
+    for name in ("counter", "counter_limit"):
+        sys.modules.pop(name, None)
+    assert importlib.import_module("counter").Counter().initial_states()
 
 
 def test_two_folders_with_files_of_the_same_names(tmp_path):

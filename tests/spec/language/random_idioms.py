@@ -9,7 +9,7 @@ import re
 from textwrap import indent
 
 # A word in capitals stands for one of its forms. K and A are the names that a form binds to a node
-# and a term. They are valid between ‹ and ›.
+# and a term. They are valid between « and ».
 LEAVES = {
     "NODE": ["n"],
     "TERM": ["t", "u", "self.t", "self.x[NODE]", "self.rows[NODE][NODE]", "Term(1)"],
@@ -68,25 +68,25 @@ FORMS = {
         "MAP.get(NODE)",
         "MAP.get(NODE, 0)",
         "BEST(TERM, *MAP.values())",
-        "BEST([TERM] + [‹TERM› for K in SET])",
+        "BEST([TERM] + [«TERM» for K in SET])",
         "self.higher(TERM)",
         "Stamp(TERM).key[0]",
     ],
     "TEST": [
         "NUMBER ORDER NUMBER / 2",
         "Stamp(TERM).beats(Stamp(TERM))",
-        "EVERY(‹TERM› ORDER b for A, b in zip(LOG, LOG))",
-        "EVERY(‹TERM› ORDER b for A, b in combinations(LOG, 2))",
+        "EVERY(«TERM» ORDER b for A, b in zip(LOG, LOG))",
+        "EVERY(«TERM» ORDER b for A, b in combinations(LOG, 2))",
         "EVERY(self.x[K] == self.x[b] for K, b in combinations(SET, 2))",
-        "EVERY(‹TEST› for K, b in permutations(SET, 2))",
-        "EVERY(map(lambda A: ‹TEST›, LOG))",
+        "EVERY(«TEST» for K, b in permutations(SET, 2))",
+        "EVERY(map(lambda A: «TEST», LOG))",
     ],
     "SET": [
         "SET.copy()",
         "copy.deepcopy(SET)",
         "{NODE, *SET}",
-        "set(filter(lambda K: ‹TEST›, SET))",
-        "set().union(*(‹SET› for K in SET))",
+        "set(filter(lambda K: «TEST», SET))",
+        "set().union(*(«SET» for K in SET))",
         "(SET if TEST else SET)",
         "self.sets[NODE].get(n)",
         "self.others()",
@@ -95,11 +95,11 @@ FORMS = {
     "NUMBER": [
         "LOG.count(TERM)",
         "list(MAP.values()).count(TERM)",
-        "[‹TERM› for K in SET].count(TERM)",
+        "[«TERM» for K in SET].count(TERM)",
         "abs(NUMBER - NUMBER)",
-        "len(list(map(lambda K: ‹TERM›, SET)))",
-        "sum(i for i, A in enumerate(LOG, 1) if ‹TEST›)",
-        "sum(‹TEST› for K, A in itertools.product(SET, LOG))",
+        "len(list(map(lambda K: «TERM», SET)))",
+        "sum(i for i, A in enumerate(LOG, 1) if «TEST»)",
+        "sum(«TEST» for K, A in itertools.product(SET, LOG))",
         "self.size",
     ],
     "PASS": [
@@ -107,21 +107,21 @@ FORMS = {
         "if TEST:\n PASS",
         "if TEST:\n PASS\nelse:\n PASS",
         "if TEST: continue\nPASS",
-        "for A in LOG:\n ‹PASS›",
+        "for A in LOG:\n «PASS»",
     ],
     "LINE": [
         "if TEST:\n LINE\n LINE",
         "if TEST:\n LINE\nelif (t := TERM) > 0 and TEST:\n LINE",
         "match TERM:\n case 0 | 2 if TEST:\n  LINE\n case 1: return\n case _:\n  LINE",
-        "for K in list(SET):\n ‹PASS›",
-        "for K in Node:\n ‹PASS›",
-        "for A in LOG:\n ‹PASS›",
+        "for K in list(SET):\n «PASS»",
+        "for K in Node:\n «PASS»",
+        "for A in LOG:\n «PASS»",
         "for A in LOG:\n if A ORDER t: t = A",
-        "for K in SET: self.rows[K][n] = ‹TERM›",
-        "got = []\nfor K in SET:\n if ‹TEST›: got.append(‹TERM›)\nc = len(got)",
-        "self.y = {}\nfor K in Node: self.y[K] = ‹TERM›",
-        "g = lambda K: ‹TERM›\nLINE\nTARGET = g(NODE)",
-        "def h(A: Term) -> bool: return ‹TEST›\nLINE\nf = h(TERM)",
+        "for K in SET: self.rows[K][n] = «TERM»",
+        "got = []\nfor K in SET:\n if «TEST»: got.append(«TERM»)\nc = len(got)",
+        "self.y = {}\nfor K in Node: self.y[K] = «TERM»",
+        "g = lambda K: «TERM»\nLINE\nTARGET = g(NODE)",
+        "def h(A: Term) -> bool: return «TEST»\nLINE\nf = h(TERM)",
         "SHARING\nLOCAL.CHANGE",
         "SHARING\nSTORED.CHANGE",
     ],
@@ -135,6 +135,8 @@ LEAVES["SHARING"] = [
     "s = set(SET); self.some = s if TEST else set()",
     "def same(v: set[Node]) -> set[Node]: return v\nLOCAL = same(SET)",
     "row = self.sets[n].copy(); s = row[n]",
+    "s = r",
+    "row = {k: SET for k in Node}; s = row[n]",
     "s = Stamp(t, u, SET).nodes",
 ]
 START = """t, u, c, f = self.t, self.x[n], 0, n in self.some
@@ -146,7 +148,7 @@ END = """
 self.pair[n], self.flag, self.i = (t, u), f, c % 3
 self.one, self.two, self.kept = set(s), set(r), list(q)
 """
-WORD = re.compile(r"‹|›|\b[A-Z]+\b")
+WORD = re.compile(r"«|»|\b[A-Z]+\b")
 
 
 def expanded(chance, form, depth, names):
@@ -160,7 +162,7 @@ def expanded(chance, form, depth, names):
         word, before = match[0], form[: match.start()]
         if word not in LEAVES:
             return bound.get(word, "")
-        known = inner if before.count("‹") > before.count("›") else names
+        known = inner if before.count("«") > before.count("»") else names
         is_deep = depth > 0 and word in FORMS and chance.random() < 0.55
         chosen = chance.choice(FORMS[word] if is_deep else LEAVES[word] + known.get(word, []))
         margin = re.match(" *", before.rpartition("\n")[2])[0]

@@ -4,18 +4,22 @@ Each case has a part of a message, and a text in which `«wrong»right»` is the
 """
 
 import re
+from textwrap import indent
 
 import pytest
 
 from ionian.spec.language.errors import ScopeError, SpecError
 from tests.spec.language.refusals import as_member, in_action, in_subclass, wrong_and_right
 
-IMPORTS = "import itertools\nfrom dataclasses import dataclass, replace\n"
+IMPORTS = "import copy, itertools\nfrom dataclasses import dataclass, replace\n"
 STEP = "def other(self, n: Node) -> None:"
 CLAIM = "@invariant\ndef good(self) -> bool: return True\n"
 MAPPING = "@refines(Abstract)\ndef abstract(self) -> Abstract: return Abstract.state_of(done=True)"
 PAIR = "@leads_to\ndef ends(self) -> tuple[bool, bool]: return True, self.flag"
 KIND = "class Electing(Quorum[Node]): pass\nclass Choosing(Quorum[Node]): pass\n"
+FINE = "def fine(n: Node) -> bool: return True"
+AGAIN = "def good(self) -> bool: return super().good()"
+HELPED = "def {0}(self) -> bool: return True\n@invariant\ndef {1}(self) -> bool: return self.{0}()"
 NET = "net: Channels[Node, tuple[Node, bool]]\n"
 
 
@@ -39,7 +43,98 @@ def with_record(decorator="@record", member=""):
     return doing("x = R(n)", above=f"{decorator}\nclass R:\n    n: Node\n    {member}")
 
 
+def with_sets(line):
+    members = f"x: dict[Node, set[Node]]\n@action\n{STEP}\n {line}"
+    return spec(members, init="self.x = {k: set() for k in Node}")
+
+
+def mixins(first, second, base=""):
+    classes = f"class B:\n{indent(second, ' ')}\nclass A({base}):\n{indent(first, ' ')}"
+    return spec(above=classes).replace("Example(Protocol)", "Example(A, B, Protocol)")
+
+
 CASES = [
+    (
+        "write self.votes = self.votes | {n}",
+        doing("s = {n}; self.votes = s; self.votes«.add(n)» = self.votes | {n}»"),
+    ),
+    ("call .copy() where", doing("s = {n}; self.votes = s«».copy()»; self.votes.clear()")),
+    ("or change a .copy()", doing("s = {n}; self.votes, x = s, n; «s»u = s.copy(); u».add(n)")),
+    ("or change a .copy()", doing("s = Group(self.votes).members«».copy()»; s.add(n)")),
+    ("write s = s | {n}", doing("s = self.votes.copy(); u = s; «s.add(n)»s = s | {n}»")),
+    ("or change a .copy()", with_sets("old = self.x.copy(); s = old[n]«».copy()»; s.add(n)")),
+    ("copy.deepcopy for a map", with_sets("old = «dict»copy.deepcopy»(self.x); self.x[n].clear()")),
+    (
+        "write self.x[k] = self.x[k] | {n}",
+        with_sets("for k, s in self.x.items(): self.x[k]«.add(n)» = self.x[k] | {n}»; x = s"),
+    ),
+    (
+        "assign it on a line of its own",
+        with_sets("«self.flag, self.x = self.flag,»self.x =» self.x.copy()"),
+    ),
+    (
+        "write a `for` of its own",
+        doing(
+            "x = any(a == b for «a, b in itertools.product(SOME, Term)»a in SOME for b in Term»)",
+            above="SOME = (Term(0), Term(1))",
+        ),
+    ),
+    (
+        "move this function into the class",
+        spec(
+            CLAIM,
+            above="def outer(self) -> bool: return super().good()",
+            subclass="«good = outer»def good(self) -> bool: return super().good()»",
+        ),
+    ),
+    ("rename one of the two, or let", mixins(CLAIM, CLAIM.replace("good", "«good»fine»"))),
+    ("or let A extend B", mixins(CLAIM, CLAIM, "«»B»")),
+    (
+        "would use that of A; rename one",
+        mixins(HELPED.format("f", "good"), HELPED.format("«f»g»", "fine").replace("True", "False")),
+    ),
+    (
+        "remove the decorator",
+        spec(
+            CLAIM,
+            "def logged(f):\n def wrapper(self): return f(self)\n return wrapper",
+            "«Example.good = logged(Example.good)»»",
+        ),
+    ),
+    (
+        "move the function to the top level",
+        doing(
+            "x = fine(n)",
+            above=f"«def make(a):\n {FINE} and a\n return fine\nfine = make(True)»{FINE}»",
+        ),
+    ),
+    ("without `exec`", doing("x = fine(n)", above=f"«exec('{FINE}')»{FINE}»")),
+    ("not a plain `def` at this line; write one", doing("x = fine(n)", above=f"«async »»{FINE}")),
+    (
+        "remove the `yield`",
+        doing("x = fine(n)", above=FINE.replace("return", "«assert True, (yield); »»return")),
+    ),
+    (
+        "write it again in that class",
+        spec(
+            CLAIM,
+            subclass=AGAIN,
+            below=f"class Example(Example, variant=True):\n «good = Extended.good»{AGAIN}»",
+        ),
+    ),
+    ("uses the name `holds` itself", mixins("def «holds»held»(self): return True", "pass")),
+    ("uses the name `holds` itself", spec("«holds»held»: Constant")),
+    (
+        "define it once, and import it",
+        doing(
+            "self.sent.add(Old(n, 0))",
+            above="Old = Message\n«@record\nclass Message:\n sender: Node»»",
+        ),
+    ),
+    (
+        "define one, and import it",
+        spec("x: set[Old]", "Old = Term\n«class Term(Ordered): pass»»", init="self.x = set()"),
+    ),
     ("write is_quorum({n}, Node)", doing("x = «is_majority»is_quorum»({n}, Node)")),
     ("one entry in each step", in_action("«for k in Node:»k = n;» self.log.append(Message(k, 0))")),
     (
@@ -308,3 +403,20 @@ def test_the_advice_works(advice, text, load_spec):
     # The class is compared with its text again before its scope is read.
     with pytest.raises(ScopeError, match="the scope has no size"):
         load_spec(right).Example()
+
+
+@pytest.mark.parametrize(
+    ("name", "advice"), [("vote", "write more"), ("vot-once", "did you mean `vote-once`")]
+)
+def test_the_advice_for_the_name_of_a_rule_works(name, advice, load_spec):
+    guards = "require(self.flag, rule='vote once'); require(self.flag, rule='vote late')"
+    example = load_spec(doing(guards)).Example
+    with pytest.raises(SpecError, match=advice):
+        example.rule_named(name)
+    assert example.rule_named("vote-once") == "vote-once"
+
+
+def test_a_spec_of_an_interactive_session_works_in_a_file(load_spec):
+    with pytest.raises(SpecError, match="write the spec in a file"):
+        exec(spec(), {"__name__": "builtins"})
+    assert load_spec(spec()).Example.ir.actions

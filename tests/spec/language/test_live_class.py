@@ -262,6 +262,9 @@ def test_a_value_of_one_object_is_not_ignored(load_spec):
     protocol.SPARE = 1
     with pytest.raises(SpecError, match="`SPARE` is set on one object"):
         check(protocol)
+    del protocol.SPARE
+    type(protocol).SPARE = 1
+    assert check(protocol, engine="interpreter").verdict == "violated"
 
 
 def test_first_is_the_least_member_and_looks_no_further(load_spec):
@@ -278,6 +281,8 @@ def test_a_replaced_builtin_is_refused(load_spec, monkeypatch):
     monkeypatch.setattr(builtins, "sum", lambda numbers: 0)
     with pytest.raises(SpecError, match="`sum` is not Python's own"):
         cls()
+    monkeypatch.undo()
+    assert cls().initial_states()
 
 
 def test_quorums_under_another_name(load_spec):
@@ -331,3 +336,27 @@ def test_the_witness_alone_catches_a_parser_that_reads_another_program(
     with pytest.raises(SpecError) as caught:
         cls()
     assert caught.traceback[-1].path.name == "witness.py"
+
+
+FOLLOWED = {
+    "mixin": ("write it in Lock, with @action", lock(inside=f"@action\ndef steal{GRAB}")),
+    "replaced after the class": (
+        "define it once, in the class",
+        lock().replace("require(self.free())", ""),
+    ),
+    "constant rebound": ("give it one value, above", lock().replace("SEATS = 1", "SEATS = 2")),
+    "constant of the class rebound": (
+        "give it one value",
+        lock().replace("SPARE = 0", "SPARE = 1"),
+    ),
+    "function twice": ("define it once, and import", lock().replace("taken < SEATS", "True")),
+}
+
+
+@pytest.mark.parametrize("name", FOLLOWED)
+def test_the_advice_works_even_with_such_a_parser(name, load_spec, monkeypatch):
+    monkeypatch.setattr(*UNDONE[name])
+    advice, followed = FOLLOWED[name]
+    with pytest.raises(SpecError, match=advice):
+        load_spec(BROKEN[name]).Lock()
+    assert bmc(load_spec(followed).Lock(), 3).verdict == "violated"

@@ -98,3 +98,5 @@ def test_its_name_is_refused_if_the_base_would_lose_a_guard_with_it(tmp_path):
     (tmp_path / "entangled.py").write_text(ENTANGLED)
     with pytest.raises(SpecError, match="`again` belongs to an optional part"):
         find_protocol(f"{tmp_path}/entangled.py:Mine")
+    (tmp_path / "renamed.py").write_text("mine".join(ENTANGLED.rsplit("again", 1)))
+    assert "mine" in dict(find_protocol(f"{tmp_path}/renamed.py:Mine").ir.switches)

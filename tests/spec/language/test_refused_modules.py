@@ -178,7 +178,7 @@ def test_all_errors_are_told_at_once(load_spec: Callable[[str], ModuleType]) -> 
     assert [
         word in message
         for word, message in zip(
-            ["`3` has", "`n` has", "`nope`", "number 1"], messages, strict=True
+            ["`3` is a plain number", "`n` has", "`nope`", "number 1"], messages, strict=True
         )
     ] == [True] * 4
     assert [int(message.split(":")[1]) - caught.value.line for message in messages] == [0, 1, 2, 7]
