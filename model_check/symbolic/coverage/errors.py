@@ -6,10 +6,10 @@ import ast
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from ionian.model_check.symbolic.code.blocks import Definition, Mark
-from ionian.model_check.symbolic.code.syntax import has
+from ionian.model_check.symbolic.code.blocks import Definition, Mark, Marked
+from ionian.model_check.symbolic.code.syntax import assigned, has
 from ionian.model_check.symbolic.code.texts import LOGGING
-from ionian.model_check.symbolic.coverage.names import Names, name_in, path_of, within
+from ionian.model_check.symbolic.coverage.names import Names, module_of, name_in, path_of, within
 
 _ONLY_READ = {
     "abs", "all", "any", "bool", "countOf", "enumerate", "format", "frozenset", "getattr", "int",
@@ -54,12 +54,32 @@ class Errors:
         for each in found:
             named = set(self._names.uses_of(path_of(each)[-1], each))
             uses[each.tree] = named if _is_a_property(each.tree) else named & called
+            if named - called:
+                uses[each.tree] |= set(self._calls_through_tables(module_of(each)))
         while True:
             allowed = harmless.union(within(*uses))
             kept = {tree: places for tree, places in uses.items() if places <= allowed}
             if len(kept) == len(uses):
                 return set(kept)
             uses = kept
+
+    def _calls_through_tables(self, module: str) -> Iterator[ast.AST]:
+        """The callees that may come from a module's table: any item, and its own local names."""
+        for function, callee in self._indirect_calls:
+            if not name_in(callee) or module_of(function) == module:
+                yield callee
+
+    @cached_property
+    def _indirect_calls(self) -> list[tuple[Marked, ast.expr]]:
+        """Those whose result is used."""
+        found = []
+        for function in self._names.functions:
+            nodes = list(within(function.tree))
+            indirect = ["", *assigned(*ast.iter_child_nodes(function.tree))]
+            discarded = [node.value for node in nodes if isinstance(node, ast.Expr)]
+            calls = [node for node in nodes if isinstance(node, ast.Call) and node not in discarded]
+            found += [(function, each.func) for each in calls if name_in(each.func) in indirect]
+        return found
 
     def _only_returns_a_string(self, function: Definition) -> bool:
         returns = getattr(function, "returns", None)

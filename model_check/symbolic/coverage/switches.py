@@ -11,7 +11,7 @@ import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
-from typing import Any
+from typing import Any, cast
 
 from ionian.model_check.symbolic.code.blocks import EXITS, Definition, mark_of
 from ionian.model_check.symbolic.code.syntax import has
@@ -56,10 +56,27 @@ class Switch:
         self._results: dict[Definition, object] = {}
         self.namesakes: set[ast.arg] = set()
         """The parameters that have the name of a switch, but may get another value."""
+        self.other_fields: set[str] = set()
+        """The same for fields, by their names."""
         self._propagate(off)
-        while off and (found := set(self._passed_other_values()) - self.namesakes):
-            self.namesakes |= found
+        while off:
+            parameters, fields = set(self._passed_other_values()), set(self._set_to_other_values())
+            if parameters <= self.namesakes and fields <= self.other_fields:
+                break
+            self.namesakes |= parameters
+            self.other_fields |= fields
             self._propagate(off)
+
+    def _set_to_other_values(self) -> Iterator[str]:
+        targets = {each: name for name in self.off for each in self._names.assignments_to(name)}
+        for each in self._names.functions:
+            if own := targets.keys() & set(within(each.tree)):
+                function = _Function(self, each.tree)
+                assigned = dict(function.assignments())
+                for target in own - set(within(*function.dead_parts())):
+                    value = assigned.get(cast("ast.expr", target))
+                    if not value or function.value_or_literal(value) != self.off[targets[target]]:
+                        yield targets[target]
 
     def _passed_other_values(self) -> Iterator[ast.arg]:
         for caller in self._names.functions:
@@ -121,12 +138,12 @@ class _Function:
         kept = [name for name in parameters if name in switch.off and f"{name}=" not in stored]
         namesakes = {each.arg for each in switch.namesakes if each in self._nodes}
         self._locals = {name: switch.off[name] for name in kept if name not in namesakes}
-        for target, value in sorted(self._assignments(), key=lambda pair: pair[0].lineno):
+        for target, value in sorted(self.assignments(), key=lambda pair: pair[0].lineno):
             is_local = isinstance(target, ast.Name) and target.id not in parameters
             if is_local and stored.count(name_in(target)) == 1:
                 self._locals[name_in(target).rstrip("=")] = self._value(value)
 
-    def _assignments(self) -> Iterator[tuple[ast.expr, ast.expr]]:
+    def assignments(self) -> Iterator[tuple[ast.expr, ast.expr]]:
         for node in self._nodes:
             match node:
                 case ast.Assign([ast.Tuple(targets)], ast.Tuple(values)):
@@ -140,7 +157,7 @@ class _Function:
                     yield target, value
 
     def assigned_fields(self) -> dict[ast.AST, object]:
-        return {t: self._value(x) for t, x in self._assignments() if isinstance(t, ast.Attribute)}
+        return {t: self._value(x) for t, x in self.assignments() if isinstance(t, ast.Attribute)}
 
     def dead_parts(self) -> Iterator[ast.AST]:
         for node in self._nodes:
@@ -181,7 +198,7 @@ class _Function:
         match node:
             case ast.Name(name):
                 return self._locals.get(name, _Partly.UNKNOWN)
-            case ast.Attribute(_, name):
+            case ast.Attribute(_, name) if name not in self._switch.other_fields:
                 off = self._switch.off
                 return off[name] if name in off else self._switch.result_of(node)
             case ast.Call(called):

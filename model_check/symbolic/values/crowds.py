@@ -17,6 +17,7 @@ from ionian.model_check.symbolic.values.choices import (
     is_int,
     one_of,
     resolve,
+    same,
     type_of,
 )
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero
@@ -39,7 +40,7 @@ from ionian.model_check.symbolic.values.rows import (
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, not_
+from ionian.model_check.symbolic.values.terms import Int, all_of, any_of, flag, ite, not_, variable
 
 T = TypeVar("T")
 _MISSING = object()
@@ -148,6 +149,17 @@ class CrowdTuple(Crowd):
         return type(self)(replace(self.rows, extra=extra))
 
     __radd__ = __add__
+
+    def count(self, node: object) -> int:
+        """For a watched id. If it has a second copy, it may have any number of further ones."""
+        rows = self.rows.of_ids()
+        demand(is_int(node) and not_(rows.cluster.hides(node)), "to count this value")
+        found = sum(all_of(present, same(item, node)) for present, item in rows.cases())
+        if is_zero(rows.repeats):
+            return found
+        now.path.writes.clock += 1  # for a new name: a comprehension may make no input
+        further = variable(Int, f"<copies {now.path.writes.clock}>")
+        return found + ite(all_of(found > 1, further > 0), further, 0)
 
     def __getitem__(self, index: object) -> object:
         if not self.rows.cluster.is_bounded:
