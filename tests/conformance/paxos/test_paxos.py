@@ -27,7 +27,7 @@ from ionian.conformance.scenarios.chaos import Chaos
 from ionian.impl.multi_paxos.leadership import Leadership
 from ionian.impl.paxos import weighted
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
-from tests.conformance.paxos.full_comparison import compare_multi_paxos, compare_paxos
+from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
 from tests.conformance.planted.paxos_changes import (
     CORRECT_MULTI_PAXOS,
     CORRECT_PAXOS,

@@ -25,7 +25,7 @@ from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 from ionian.impl.raft.state import State
 from ionian.report.conformance import text
 from ionian.strategies import cluster_runs
-from tests.conformance.paxos.full_comparison import compare_multi_paxos, compare_paxos
+from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
 from tests.conformance.planted.planting import Replacement
 from tests.conformance.raft.full_comparison import all_differences
 

@@ -385,6 +385,7 @@ async def test_a_node_keeps_to_its_folder_when_that_is_renamed(cluster):
     await first.submit("first")
     cluster.folder(1).rename(cluster.folder("moved"))
     second = await cluster.start(2, members=None, folder=cluster.folder(1))
+    await second.submit("start")  # after this one, the node may still store that its classes work
     await second.submit("second")
     before = files_in(cluster.folder(1))
     for _ in range(2):
