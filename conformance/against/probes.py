@@ -76,9 +76,8 @@ class Probes:
         self._bounds = {self._numbers[t.bound]: t.bound for t in targets if t.bound}
         # Each is a stack, because an operand may call the same function again.
         self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
-        self._plain: set[tuple[int, bool | None]] = set()
-        self._featured: set[tuple[int, bool | None]] = set()
-        self.sightings = Sightings(self._plain, self._featured)
+        self.sightings = Sightings(set(), set())
+        self._plain, self._featured = self.sightings
         self._seen = self._plain
         self._trees: dict[tuple[str, Small], ast.Module] = {}
         self._prepared: list[_File] = []
@@ -145,14 +144,11 @@ class Probes:
 
         A function that is not the one in the file gets no probes, so its targets stay unreached.
         """
-        self._find_functions({file: module})
+        self.prepare_all({file: module})
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
         """The same for several files, whenever they were imported."""
         gc.unfreeze()  # a frozen function would get no mark, so no tape would seem to enter it
-        self._find_functions(modules)
-
-    def _find_functions(self, modules: Mapping[str, ModuleType]) -> None:
         # This also finds the functions that only a table, a property or a closure holds.
         functions = [f for f in gc.get_objects() if type(f) is FunctionType]
         for file, module in modules.items():

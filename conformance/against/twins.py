@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import product
 from typing import Any, TypeVar
+from unittest.mock import patch
 
 from ionian.conformance.against.loading import Copy
 from ionian.conformance.against.outputs import Contrast, Outputs, contrast, fields_of, outputs_of
@@ -104,14 +105,9 @@ class OldCode:
         return relaxed(found, play.seed) if is_lax else found
 
 
-@contextmanager
-def snapshot_hidden(storage: Any) -> Iterator[None]:
+def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
     """For a while, no storage of this class can provide its snapshot."""
-    snapshot, storage.snapshot = storage.snapshot, lambda _: None
-    try:
-        yield
-    finally:
-        storage.snapshot = snapshot
+    return patch.object(storage, "snapshot", lambda _: None)
 
 
 class Twins:
@@ -151,7 +147,7 @@ class Twins:
         else:
             self._new_limit = name
 
-    def without_snapshot(self) -> AbstractContextManager[None]:
+    def without_snapshot(self) -> AbstractContextManager[object]:
         """The old storages cannot provide a snapshot for a while."""
         return snapshot_hidden(self._old.package.MemoryStorage)
 

@@ -16,7 +16,7 @@ from ionian.conformance.against.defaults import ChangedDefault, changed_defaults
 from ionian.conformance.against.digests import digests_of, functions_in, plain_tree
 from ionian.conformance.against.loading import Copy
 from ionian.conformance.against.probes import Probes
-from ionian.conformance.against.revision import Files, Revision, read_working_tree
+from ionian.conformance.against.revision import Files, Revision
 from ionian.conformance.against.statements import Version, module_of
 from ionian.conformance.against.twins import OldCode
 from ionian.conformance.scenarios.runs import Runs
@@ -145,10 +145,6 @@ class Versions:
                 modules.append(node.module or "")
         folders = {path_of(module).partition("/")[0] for module in modules}
         return not folders <= {*FOLDERS, *sys.stdlib_module_names}
-
-    def is_on_disk(self) -> bool:
-        """Whether the working tree still has the new version."""
-        return read_working_tree(root()) == self.new.files
 
     def is_own(self, file: str) -> bool:
         """Whether a file belongs to this implementation."""

@@ -143,12 +143,9 @@ class StepSearch:
                     self._try(act, arguments) for arguments in self._choices(act, candidates, node)
                 ]
                 enabled = [step for step in tried if set(step.changes) & set(variables)]
-                refused = [
-                    (_line(step.refusal), step) for step in tried if step.refusal is not None
-                ]
-                found += enabled[:1] or [
-                    step for _, step in sorted(refused, key=lambda pair: pair[0])[-1:]
-                ]
+                refused = {_line(step.refusal): step for step in tried if step.refusal is not None}
+                if enabled or refused:
+                    found.append(enabled[0] if enabled else refused[max(refused)])
         return found
 
     def _choices(

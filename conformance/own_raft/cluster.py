@@ -97,16 +97,9 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     # --- Events at a node. The messages that it returns are on their way at once.
 
-    def tick(self, n: int) -> None:
-        """A unit of time passes at a node."""
-        super().tick(n)
-        self._leave(n)
-
-    def propose(self, n: int, command: bytes | None = None) -> bool:
-        """A client's command arrives. A node that does not lead may ignore it."""
-        accepted = super().propose(n, command)
-        self._leave(n)
-        return accepted
+    def _handle(self, event: events.Event) -> None:
+        super()._handle(event)
+        self._leave(event.host)
 
     def crash(self, n: int, surviving: int = 0) -> None:
         """The node crashes. Its disk keeps what it has written."""
@@ -123,7 +116,6 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             super().deliver(sender, receiver, position, again)
         else:
             super().deliver(sender, receiver)
-        self._leave(receiver)
 
     def lose(self, sender: int, receiver: int, position: int = 0) -> None:
         """A message is lost. On a connection, this happens only when the connection breaks."""
@@ -280,7 +272,6 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         for end, other in ((n, peer), (peer, n)):
             if self.hosts[end].node is not None:
                 self._handle(ConnectionChanged(end, other, up))
-                self._leave(end)
 
     def _leave(self, n: int) -> None:
         """Put the messages of a node's last event on their links."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.scenarios import situations
-from ionian.conformance.scenarios.situations import elect_among, propose_many, reboot, rest, talk
+from ionian.conformance.scenarios.situations import elect_among, propose_many, reboot, rest
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""
@@ -18,7 +18,7 @@ def lead(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
     """Time passes for a leader, and a group hears from it."""
     for _ in range(_SOME):
         c.tick(leader)
-        talk(c, group, 2)
+        c.talk(group, 2)
 
 
 def _depose(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
@@ -51,7 +51,7 @@ def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
         c.connect(leader)
     for _ in range(3 * _MANY):
         c.tick(successor)
-        talk(c, majority, 1)
+        c.talk(majority, 1)
     for _ in range(2):
         c.deliver_all(successor, leader)
         c.deliver_all(leader, successor)

@@ -93,20 +93,17 @@ class PaxosChecker(RefinementChecker):
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
         self.events += 1
-        if self.events == 1 and (separate := self.translation.separate_quorums()):
-            raise self.describe_violation(
-                event,
-                [],
-                [],
-                f"{separate} are quorums without a common member, so two values could be chosen",
-            )
-        if isinstance(event, (events.Propose, events.ProposeBatch)):
-            self.arrived.update(
-                [event.command] if isinstance(event, events.Propose) else event.commands
-            )
-            return
         try:
-            self.check(event)
+            if self.events == 1 and (separate := self.translation.separate_quorums()):
+                raise WrongEvent(
+                    f"{separate} are quorums without a common member, so two values could be chosen"
+                )
+            if isinstance(event, events.Propose):
+                self.arrived[event.command] += 1
+            elif isinstance(event, events.ProposeBatch):
+                self.arrived.update(event.commands)
+            else:
+                self.check(event)
         except WrongEvent as wrong:
             raise self.describe_violation(event, [], [], str(wrong)) from None
         except AttributeError as error:

@@ -63,20 +63,10 @@ class Checker(PaxosChecker):
         match event:
             case events.BeginWrite(messages=[]):
                 pass
-            case events.BeginWrite(messages=sent) | events.FinishWrite(messages=sent):
-                translated = [
-                    record for m in sent if (record := translate(m, self.translation)) is not None
-                ]
-                self.follow(
-                    event,
-                    self.translation.acceptor(host.id),
-                    translated,
-                    stored(host, self.translation),
-                )
-            case events.Crash():
-                self.follow(
-                    event, self.translation.acceptor(host.id), [], stored(host, self.translation)
-                )
+            case events.BeginWrite() | events.FinishWrite() | events.Crash():
+                sent = [translate(m, self.translation) for m in getattr(event, "messages", ())]
+                a = self.translation.acceptor(host.id)
+                self.follow(event, a, [*filter(None, sent)], stored(host, self.translation))
             case _:
                 chosen = None if host.node is None else host.node.chosen
                 if chosen is not None and chosen not in self._chosen:

@@ -421,11 +421,7 @@ class Checker(RefinementChecker):
 
     def _candidates(self, t: TrackedNode, batch: Sequence[NodeEvent], view: View) -> Candidates:
         """Arguments for other steps of a node."""
-        translated = [
-            s[1]
-            for e in batch
-            if e.message is not None and (s := self.translation.translate(e.message)) is not None
-        ]
+        received = [e.message for e in batch if e.message is not None]
         candidates: dict[type, list[object]] = {
             Node: [s.node for s in self.nodes.values() if s is not t.state],
             Term: [Term(view.current_term)],
@@ -438,7 +434,7 @@ class Checker(RefinementChecker):
                 if members_in(command) is None
             ],
         }
-        for m in translated:
+        for _, m in self.translation.translate_all(received):
             candidates.setdefault(type(m), []).append(m)
         return candidates
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ionian.conformance.raft.mapping import NodeState, last_index, log, node, snapshot_index
+from ionian.conformance.raft.reasons import Append
 from ionian.conformance.raft.steps import NodeEvent, RaftSearch
 from ionian.impl.raft import Entries, messages
 from ionian.model_check.traces.ionian.given_disks import common_length
@@ -93,11 +94,7 @@ def _store(
     """Store the part of one event that is on disk."""
     run, n = search.run, s.node
     m = e.message
-    translated = (
-        search.translation.translate(m)
-        if isinstance(m, (messages.AppendEntries, messages.InstallSnapshot))
-        else None
-    )
+    translated = search.translation.translate(m) if isinstance(m, Append) else None
     if translated is None:
         return
     append = translated[1]

@@ -23,7 +23,6 @@ from ionian.conformance.scenarios.situations import (
     pass_time,
     rest,
     round_trip,
-    talk,
     tell,
 )
 from ionian.impl.raft import MemoryStorage, Raft, Snapshot
@@ -49,7 +48,7 @@ def demand_commit(c: RaftCluster, rule: str) -> None:
     It has time until the end of its next tick.
     """
     c.tick(1)
-    talk(c, [1])
+    c.talk([1])
     held = [
         c.hosts[1].disk.storage.last_index(),
         *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in rest(c, 1)),
@@ -144,7 +143,7 @@ def follower_without_a_leader(c: RaftCluster) -> None:
         pass_time(c, [leader, follower], 1)
         c.cut(leader, other)
         c.tick(other)
-        talk(c, [follower, other])
+        c.talk([follower, other])
         c.deliver_all(other, leader)
     pass_time(c, rest(c), 2)
     rule = "With pre_vote, nodes that hear a leader help no candidate (dissertation, section 9.6)."
@@ -161,7 +160,7 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     """The successor lacks an entry, and a client sends one more."""
     leader, follower, other = settled(c)
     c.propose(leader)
-    talk(c, [leader, follower])
+    c.talk([leader, follower])
     c.cut(leader, other)
     c.transfer(leader, other)
     rule = (
@@ -195,7 +194,7 @@ def slow_transfer(c: RaftCluster) -> None:
     c.transfer(leader, other)
     for _ in range(LONG // 2):
         c.tick(leader)
-        talk(c, rest(c), waiting=[InstallSnapshot])
+        c.talk(rest(c), waiting=[InstallSnapshot])
     demand(
         c,
         c.propose(leader),

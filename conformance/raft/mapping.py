@@ -12,7 +12,7 @@ from __future__ import annotations
 from copy import copy
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, NamedTuple, Protocol
+from typing import NamedTuple, Protocol
 
 from ionian.conformance.judges.checker import Unreadable, WrongEvent
 from ionian.conformance.raft.translation import Translation
@@ -173,8 +173,3 @@ def values(s: NodeState) -> list[object]:
     """The value of each of `VARIABLES`."""
     on_disk = s.host.disk.storage.hard_state()
     return [Term(on_disk.current_term), node(on_disk.voted_for), s.view.role, snapshot_index(s)]
-
-
-def cells(s: NodeState) -> dict[tuple[str, tuple[Any, ...]], object]:
-    """The same values, by variable and keys."""
-    return {(name, (s.node,)): value for name, value in zip(VARIABLES, values(s), strict=True)}

@@ -28,7 +28,6 @@ from ionian.conformance.scenarios.situations import (
     propose_many,
     reboot,
     round_trip,
-    talk,
     tell,
 )
 from ionian.impl.raft.messages import InstallSnapshot
@@ -98,7 +97,7 @@ def read_after_the_round(c: RaftCluster) -> None:
     c.cut(1, 2)
     c.cut(1, 3)
     c.stand(2)
-    talk(c, (2, 3), 6)
+    c.talk((2, 3), 6)
     c.read(1)
     c.deliver_all(3, 1)
     c.work(1)
@@ -113,7 +112,7 @@ def read_in_a_minority(c: RaftCluster) -> None:
     c.propose(1)
     c.calm(3)
     wait(c, 3)
-    talk(c, (3, 4, 5), 6)
+    c.talk((3, 4, 5), 6)
     c.read(1)
     round_trip(c, 1, 2)
     c.work(1)
@@ -227,7 +226,7 @@ def longer_but_older_log(c: RaftCluster) -> None:
     reboot(c, 1)
     c.isolate(1)
     c.stand(2)
-    talk(c, (2, 3), 4)
+    c.talk((2, 3), 4)
     for _ in range(2):
         stand(c, 1, (3,))
 
@@ -241,12 +240,12 @@ def old_entries_with_a_new_commit_index(c: RaftCluster) -> None:
     c.elect(1)
     for arrives in (True, False):
         c.propose_batch(1)
-        talk(c, (1, 2), 4)
+        c.talk((1, 2), 4)
         (c.deliver_all if arrives else c.cut)(1, 3)
         c.work(3)
         c.cut(3, 1)
     c.tick(1)
-    talk(c, (1, 3), 4)
+    c.talk((1, 3), 4)
 
 
 @with_settings()

@@ -11,7 +11,6 @@ from ionian.conformance.scenarios.situations import (
     replace_leader,
     rest,
     round_trip,
-    talk,
 )
 from ionian.impl.raft.messages import InstallSnapshot
 
@@ -63,7 +62,7 @@ def hand_over_to_a_node_that_is_down(c: RaftCluster, leader: int, other: int) ->
     for _ in range(3):
         c.tick(leader)
         c.propose(leader)
-        talk(c, rest(c, other))
+        c.talk(rest(c, other))
 
 
 def request_to_take_over_is_late(c: RaftCluster, leader: int, other: int) -> None:
@@ -73,8 +72,8 @@ def request_to_take_over_is_late(c: RaftCluster, leader: int, other: int) -> Non
     for _ in range(6):
         c.tick(leader)
     c.propose(leader)
-    talk(c, rest(c, other))
-    talk(c, list(c.hosts))
+    c.talk(rest(c, other))
+    c.talk(list(c.hosts))
 
 
 def snapshot_under_way(c: RaftCluster, leader: int, other: int) -> None:
@@ -82,12 +81,12 @@ def snapshot_under_way(c: RaftCluster, leader: int, other: int) -> None:
     majority = rest(c, other)
     for _ in range(2):
         c.propose(leader)
-        talk(c, majority)
+        c.talk(majority)
     lose_all(c, leader, other)
     c.compact(leader)
     for _ in range(4):
         c.tick(leader)
-        talk(c, [leader, other], 2, waiting=(InstallSnapshot,))
+        c.talk([leader, other], 2, waiting=(InstallSnapshot,))
 
 
 def snapshot_is_lost(c: RaftCluster, leader: int, other: int) -> None:
@@ -99,7 +98,7 @@ def snapshot_is_lost(c: RaftCluster, leader: int, other: int) -> None:
 def crash_while_a_snapshot_is_written(c: RaftCluster, leader: int, other: int) -> None:
     """A snapshot has arrived, but its receiver crashes while it writes."""
     snapshot_under_way(c, leader, other)
-    talk(c, [leader, other], 1)
+    c.talk([leader, other], 1)
     c.begin(other)
     reboot(c, other, len(c.moves) % 3)
 
@@ -119,13 +118,13 @@ def snapshots_overtake_a_write(c: RaftCluster, leader: int, other: int) -> None:
     c.deliver_all(leader, other)
     c.begin(other)
     c.propose(leader)
-    talk(c, rest(c, other), 4)
+    c.talk(rest(c, other), 4)
     c.compact(leader)
     c.report(leader, other)
     c.tick(leader)
     c.work(leader)
     c.deliver_all(leader, other)
-    talk(c, [other])
+    c.talk([other])
 
 
 def snapshot_is_not_available(c: RaftCluster, leader: int, other: int) -> None:

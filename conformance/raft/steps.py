@@ -8,14 +8,13 @@ message, then whatever else leads to the node's state.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 from ionian.conformance.judges.search import StepSearch
 from ionian.conformance.raft.mapping import NodeState, View, snapshot_index
 from ionian.conformance.raft.rules.beliefs import Belief
-from ionian.conformance.raft.translation import SpecMessage, Translation
+from ionian.conformance.raft.translation import Translation
 from ionian.impl.host.events import Deliver, Event
 from ionian.impl.raft import Entries, members_in, messages
 from ionian.model_check.shared.given_steps.run import Run
@@ -26,6 +25,14 @@ from ionian.spec.language import Set, Window
 from ionian.spec.raft import AppendEntries, AppendReply, Node, Role, VoteReply
 
 LEADER = Role.LEADER
+HANDLERS: dict[type, str] = {
+    messages.RequestVote: "handle_request_vote",
+    messages.VoteReply: "handle_vote_reply",
+    messages.AppendEntries: "handle_append_entries",
+    messages.AppendReply: "handle_append_reply",
+    messages.InstallSnapshot: "handle_append_entries",
+}
+"""The action of the spec for each kind of message."""
 
 
 @dataclass(slots=True)
@@ -72,91 +79,61 @@ class RaftSearch(StepSearch):
             and type(m) in HANDLERS
             and (translated := self.translation.translate(m)) is not None
         ):
-            HANDLERS[type(m)](self, s, e, m, translated[1], sent)
+            if type(m) is messages.InstallSnapshot and _is_outdated(m, e.view):
+                self._answer_outdated_snapshot(s, e.view)
+            elif self._needs_step(s.node, e, sent):
+                self.take(HANDLERS[type(m)], s.node, translated[1])
         if e.changed:
             self.approach(s, e)
 
     # --- The step that handles a message. The spec takes it also where the node ignores the
     # message, if that adds only to what the spec knows.
 
-    def _request_vote(
-        self,
-        s: NodeState,
-        e: NodeEvent,
-        m: messages.RequestVote,
-        in_spec: SpecMessage,
-        sent: Sequence[messages.Message],
-    ) -> None:
+    def _needs_step(self, n: Node, e: NodeEvent, sent: Sequence[messages.Message]) -> bool:
+        run = self.run
+        match m := e.message:
+            case messages.RequestVote():
+                return self._grants_vote(n, e, m, sent)
+            case messages.AppendEntries():
+                return self._takes_entries(n, e, m, sent)
+            case messages.VoteReply():
+                is_new = Node(m.sender - 1) not in run.peek("votes_granted", n)
+                return is_new and self._has_role(n, Role.CANDIDATE, m.term)
+            case messages.AppendReply():
+                is_new = run.peek("match_index", n, Node(m.sender - 1)) < m.match_index
+                return is_new and self._has_role(n, LEADER, m.term)
+        return True
+
+    def _has_role(self, n: Node, role: Role, term: int) -> bool:
+        return self.run.peek("role", n) is role and self.run.peek("current_term", n) == term
+
+    def _grants_vote(
+        self, n: Node, e: NodeEvent, m: messages.RequestVote, sent: Sequence[messages.Message]
+    ) -> bool:
         # A denied vote tells only the term.
-        granted = VoteReply(Term(m.term), s.node, Node(m.sender - 1), True)
+        granted = VoteReply(Term(m.term), n, Node(m.sender - 1), True)
         if granted in self.run.peek("vote_replies"):
-            return
+            return False
         votes = e.changed and (e.view.current_term, e.view.voted_for) == (m.term, m.sender)
-        if votes or ("vote_replies", granted) in self.translation.translate_all(sent):
-            self.take("handle_request_vote", s.node, in_spec)
+        return votes or ("vote_replies", granted) in self.translation.translate_all(sent)
 
-    def _vote_reply(
-        self,
-        s: NodeState,
-        e: NodeEvent,
-        m: messages.VoteReply,
-        in_spec: SpecMessage,
-        sent: Sequence[messages.Message],
-    ) -> None:
-        run, n = self.run, s.node
-        if run.peek("current_term", n) != m.term or run.peek("role", n) is not Role.CANDIDATE:
-            return
-        if Node(m.sender - 1) not in run.peek("votes_granted", n):
-            self.take("handle_vote_reply", n, in_spec)
-
-    def _append_entries(
-        self,
-        s: NodeState,
-        e: NodeEvent,
-        m: messages.AppendEntries,
-        in_spec: SpecMessage,
-        sent: Sequence[messages.Message],
-    ) -> None:
+    def _takes_entries(
+        self, n: Node, e: NodeEvent, m: messages.AppendEntries, sent: Sequence[messages.Message]
+    ) -> bool:
         if m.term != e.view.current_term:
-            return  # a refusal tells only the term
+            return False  # a refusal tells only the term
         last = m.prev_log_index + len(m.entries.terms)
-        reply = AppendReply(Term(m.term), s.node, True, Index(last))
+        reply = AppendReply(Term(m.term), n, True, Index(last))
         if not e.changed and reply in self.run.peek("append_replies"):
-            return  # the step would change nothing
-        # Only lengths are compared after an event, so this wrong guess would show too late.
+            return False  # the step would change nothing
+        # The node may have ignored the entries. Only lengths are compared after an event, so a
+        # wrong guess would show too late.
         differs = last == e.view.last_index and m.entries.terms[-1:] not in ([], [e.view.last_term])
-        if differs and ("append_replies", reply) not in self.translation.translate_all(sent):
-            return  # the node has ignored the entries
-        self.take("handle_append_entries", s.node, in_spec)
+        return not differs or ("append_replies", reply) in self.translation.translate_all(sent)
 
-    def _append_reply(
-        self,
-        s: NodeState,
-        e: NodeEvent,
-        m: messages.AppendReply,
-        in_spec: SpecMessage,
-        sent: Sequence[messages.Message],
-    ) -> None:
-        run, n = self.run, s.node
-        if run.peek("current_term", n) != m.term or run.peek("role", n) is not LEADER:
-            return
-        if run.peek("match_index", n, Node(m.sender - 1)) < m.match_index:
-            self.take("handle_append_reply", n, in_spec)
-
-    def _install_snapshot(
-        self,
-        s: NodeState,
-        e: NodeEvent,
-        m: messages.InstallSnapshot,
-        in_spec: SpecMessage,
-        sent: Sequence[messages.Message],
-    ) -> None:
-        view = e.view
-        if m.term < view.current_term or m.snapshot.last_index >= view.commit_index:
-            self.take("handle_append_entries", s.node, in_spec)
-        elif AppendReply(
-            Term(view.current_term), s.node, True, Index(view.commit_index)
-        ) not in self.run.peek("append_replies"):
+    def _answer_outdated_snapshot(self, s: NodeState, view: View) -> None:
+        reply = AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index))
+        if reply not in self.run.peek("append_replies"):
             self._approach_role(s, view)
             self.take("acknowledge_committed", s.node)
 
@@ -287,15 +264,5 @@ class RaftSearch(StepSearch):
                         self.translation.read_as(m, stronger)
 
 
-HANDLERS: dict[
-    type,
-    Callable[
-        [RaftSearch, NodeState, NodeEvent, Any, SpecMessage, Sequence[messages.Message]], None
-    ],
-] = {
-    messages.RequestVote: RaftSearch._request_vote,
-    messages.VoteReply: RaftSearch._vote_reply,
-    messages.AppendEntries: RaftSearch._append_entries,
-    messages.AppendReply: RaftSearch._append_reply,
-    messages.InstallSnapshot: RaftSearch._install_snapshot,
-}
+def _is_outdated(m: messages.InstallSnapshot, view: View) -> bool:
+    return m.term >= view.current_term and m.snapshot.last_index < view.commit_index

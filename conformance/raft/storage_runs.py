@@ -9,11 +9,12 @@ import errno
 import os
 import tempfile
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from copy import deepcopy
 from pathlib import Path
 from random import Random
 from typing import Any, Protocol, TypeAlias
+from unittest.mock import patch
 
 from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
@@ -237,13 +238,5 @@ def new_folder() -> Iterator[Path]:
         yield Path(name)
 
 
-@contextmanager
-def _syncing_by(sync: Callable[[int], None]) -> Iterator[None]:
-    names = "fsync", "fdatasync"
-    real = {name: getattr(os, name) for name in names if hasattr(os, name)}
-    vars(os).update(dict.fromkeys(names, sync))
-    try:
-        yield
-    finally:
-        del os.fdatasync  # macOS has none of its own
-        vars(os).update(real)
+def _syncing_by(sync: Callable[[int], None]) -> AbstractContextManager[object]:
+    return patch.multiple(os, fsync=sync, fdatasync=sync, create=True)  # macOS has no fdatasync

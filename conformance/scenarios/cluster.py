@@ -5,11 +5,12 @@ So a failing run can be printed as Python, shortened and repeated.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from itertools import product
 from random import Random
 from typing import Any, ClassVar
+from unittest.mock import patch
 
 from ionian.conformance.judges.elections import Elections
 from ionian.conformance.judges.ending import PATIENCE, Stuck, World, demand_progress, draw_world
@@ -96,17 +97,12 @@ class ScriptedCluster:
         return simulation.SimulatedCluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
 
     @staticmethod
-    @contextmanager
-    def hurrying() -> Iterator[None]:
+    def hurrying() -> AbstractContextManager[object]:
         """New clusters have no checker, and their clients a fifth of the patience.
 
         So runs of stuck clusters are shortened quickly.
         """
-        before, ScriptedCluster.hurried = ScriptedCluster.hurried, True
-        try:
-            yield
-        finally:
-            ScriptedCluster.hurried = before
+        return patch.object(ScriptedCluster, "hurried", True)
 
     def play(self) -> Play:
         """The run so far. It can be repeated."""

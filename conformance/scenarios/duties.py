@@ -26,7 +26,6 @@ from ionian.conformance.scenarios.situations import (
     rest,
     round_trip,
     settle,
-    talk,
 )
 from ionian.impl.host import LogHost
 from ionian.impl.simulation import cluster as simulation
@@ -108,7 +107,7 @@ def messages_are_limited(c: ScriptedCluster) -> None:
     """More commands arrive than fit into a message."""
     leader, follower, _ = settled(c)
     c.propose_batch(leader, 6)
-    talk(c, [leader])
+    c.talk([leader])
     size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
     demand(
         c,

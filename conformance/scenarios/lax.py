@@ -23,6 +23,7 @@ from functools import cache
 from itertools import count
 from random import Random
 from typing import TYPE_CHECKING, Any
+from unittest.mock import patch
 
 from ionian.impl.host import Host, events
 from ionian.impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
@@ -225,14 +226,11 @@ class LaxMultiPaxosCaller(LaxLogCaller, _MultiPaxos):
         true = self.disk.storage
         if true.log.commit_index and self.chance.random() < 0.5:
             true.log.commit_index = self.chance.randrange(true.log.commit_index)
-        vars(self.disk)["storage"] = _SizedStorage(true)
-        try:
+        with patch.object(self.disk, "storage", _SizedStorage(true)):
             if self.applied_index and self.chance.random() < 0.5:
                 self.resume()
             else:
                 super().restart()
-        finally:
-            vars(self.disk)["storage"] = true
 
 
 class LaxRaftCaller(LaxLogCaller, _Raft):
@@ -252,14 +250,10 @@ class LaxRaftCaller(LaxLogCaller, _Raft):
                     raise
 
     def _start(self, calls_until_lack: int) -> None:
-        true = self.disk.storage
-        self.shown = LaxStorage(true)
+        self.shown = LaxStorage(self.disk.storage)
         self.shown.calls_until_lack = calls_until_lack
-        vars(self.disk)["storage"] = self.shown
-        try:
+        with patch.object(self.disk, "storage", self.shown):
             super().restart()
-        finally:
-            vars(self.disk)["storage"] = true
 
     def begin_write(self) -> list[Any]:
         """From now on, the storage hides what is written."""

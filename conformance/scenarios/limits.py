@@ -11,7 +11,7 @@ import functools
 import inspect
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from copy import deepcopy
 from dataclasses import dataclass
 from pathlib import Path
@@ -45,8 +45,8 @@ class _Setting:
 
 _small: dict[str, dict[int, int]] = {}
 """For each package: what its limits are at present, by their values in the code."""
-_in_the_code: list[_Setting] = []
-"""The settings that restore them."""
+_changes = ExitStack()
+"""Closing it restores them."""
 
 
 def limits_of(package: str) -> list[str]:
@@ -84,10 +84,10 @@ def set_limit(package: str, name: str, value: int) -> None:
         if name in (*number.constants, str(number.value)):
             _small.setdefault(package, {})[number.value] = value
     # One function may hold several limits, so all are changed anew.
-    _undo()
+    _changes.close()
     for setting in [s for changed, small in _small.items() for s in _settings(changed, small)]:
         owner, attribute = setting.owner, setting.attribute
-        _in_the_code.append(_Setting(owner, attribute, getattr(owner, attribute)))
+        _changes.callback(setattr, owner, attribute, getattr(owner, attribute))
         setattr(owner, attribute, setting.value)
 
 
@@ -106,13 +106,7 @@ def limits_restored() -> Iterator[None]:
         yield
     finally:
         _small.clear()
-        _undo()
-
-
-def _undo() -> None:
-    while _in_the_code:
-        setting = _in_the_code.pop()
-        setattr(setting.owner, setting.attribute, setting.value)
+        _changes.close()
 
 
 def _settings(package: str, small: dict[int, int]) -> Iterator[_Setting]:

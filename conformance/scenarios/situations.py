@@ -7,7 +7,7 @@ that moment, and the second is any other node. Nodes may be down.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from itertools import product
 from typing import Any
 
@@ -58,19 +58,12 @@ def round_trip(c: ScriptedCluster, sender: int, *receivers: int) -> None:
     answer(c, sender, *receivers)
 
 
-def talk(
-    c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()
-) -> None:
-    """The nodes of a group hear each other: see `ScriptedCluster.talk`."""
-    c.talk(group, rounds, waiting)
-
-
 def pass_time(c: ScriptedCluster, group: Sequence[int], ticks: int) -> None:
     """The clocks of a group tick, and its nodes hear each other."""
     for _ in range(ticks):
         for n in group:
             c.tick(n)
-        talk(c, group)
+        c.talk(group)
 
 
 def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = None) -> int:
@@ -85,7 +78,7 @@ def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = No
         for n in group:
             if n == first or first is None or number % 3 == 0:
                 c.tick(n)
-        talk(c, group)
+        c.talk(group)
     return group[0]
 
 
@@ -93,14 +86,14 @@ def settle(c: ScriptedCluster) -> None:
     """One node leads, and a command is committed everywhere."""
     leader = elect_among(c, list(c.hosts))
     c.propose(leader)
-    talk(c, list(c.hosts))
+    c.talk(list(c.hosts))
 
 
 def replace_leader(c: ScriptedCluster, leader: int, successor: int | None = None) -> None:
     """The other nodes elect a new leader, if possible `successor`, and commit a command."""
     others = rest(c, leader)
     c.propose(elect_among(c, others, successor))
-    talk(c, others)
+    c.talk(others)
 
 
 def deposed_without_notice(c: ScriptedCluster, leader: int, other: int) -> None:
@@ -144,9 +137,9 @@ def overlapping_reads(c: ScriptedCluster, leader: int, other: int) -> None:
             tell(c, leader, n)
         c.read(second)
         tell(c, second, leader)
-        talk(c, sorted(c.hosts, key=lambda n: n == leader), 1)
+        c.talk(sorted(c.hosts, key=lambda n: n == leader), 1)
         tell(c, leader, second)
-        talk(c, rest(c))
+        c.talk(rest(c))
 
 
 def answer_from_before_a_restart(c: ScriptedCluster, leader: int, other: int) -> None:
@@ -168,7 +161,7 @@ def crash_within_a_write(c: ScriptedCluster, leader: int, other: int) -> None:
     c.deliver_all(leader, other)
     c.begin(other)
     reboot(c, other, len(c.moves) % 5)
-    talk(c, [leader, other])
+    c.talk([leader, other])
 
 
 def slow_disk_at_the_leader(c: ScriptedCluster, leader: int, other: int) -> None:
@@ -183,14 +176,14 @@ def slow_disk_at_the_leader(c: ScriptedCluster, leader: int, other: int) -> None
     for _ in range(2):
         answer(c, leader, *rest(c, leader))
     c.finish(leader)
-    talk(c, list(c.hosts))
+    c.talk(list(c.hosts))
 
 
 def many_commands(c: ScriptedCluster, leader: int, other: int) -> None:
     """More commands arrive than fit into one batch, then none."""
     propose_many(c, leader, 6)
     c.propose(other)
-    talk(c, list(c.hosts))
+    c.talk(list(c.hosts))
 
 
 def everybody_restarts(c: ScriptedCluster, leader: int, other: int) -> None:

@@ -1,18 +1,25 @@
-"""`checker.abstract_state()`: the spec's state without node names and the size of numbers."""
+"""The summaries of a checker's state that earlier releases had."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable
 from itertools import islice
 
+from ionian.conformance.judges.checker import Cells
 from ionian.conformance.paxos.acceptors import PaxosChecker
 from ionian.conformance.raft.checker import Checker as RaftChecker
+from ionian.conformance.raft.mapping import VARIABLES, NodeState, values
 from ionian.spec.raft import Role
 
 
 def abstract_state(checker: RaftChecker | PaxosChecker) -> Hashable:
-    """The same value as in release 0.3.0."""
+    """The spec's state without node names and the size of numbers, as in release 0.3.0."""
     return _of_raft(checker) if isinstance(checker, RaftChecker) else _of_paxos(checker)
+
+
+def cells(s: NodeState) -> Cells:
+    """The mapped values of a Raft node, by variable and keys."""
+    return {(name, (s.node,)): value for name, value in zip(VARIABLES, values(s), strict=True)}
 
 
 def _of_raft(checker: RaftChecker) -> Hashable:

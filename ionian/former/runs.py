@@ -6,7 +6,7 @@ Each function whose first argument is `runs` was a method of `Runs`.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from random import Random
 
@@ -141,3 +141,10 @@ def strand_leaders(c: ScriptedCluster, random: Random) -> None:
     """Elect leaders, and cut each off."""
     settle(c)
     Successions(c, random).play()
+
+
+def talk(
+    c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()
+) -> None:
+    """`ScriptedCluster.talk` as a function."""
+    c.talk(group, rounds, waiting)

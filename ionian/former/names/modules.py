@@ -251,7 +251,11 @@ RENAMED = {
     "ionian.conformance.raft": {"Cluster": ":RaftCluster"},
     "ionian.conformance.raft.checker": {"Followed": ":TrackedNode"},
     "ionian.conformance.raft.cluster": {"Cluster": ":RaftCluster"},
-    "ionian.conformance.raft.mapping": {"look": ":view_of", "Server": ":NodeState"},
+    "ionian.conformance.raft.mapping": {
+        "look": ":view_of",
+        "Server": ":NodeState",
+        **_from("ionian.former.checkers", "cells"),
+    },
     "ionian.conformance.raft.rules.members": _from(
         "ionian.impl.progress_judge.promise", "is_quorum=decides"
     ),
@@ -262,6 +266,7 @@ RENAMED = {
         **_from("ionian.former.runs", "CHAOTIC_EVENTS GUIDED"),
         **_from("ionian.former.simulated_runs", "SIMULATED_TIME"),
     },
+    "ionian.conformance.scenarios.situations": _from("ionian.former.runs", "talk"),
     "ionian.conformance.scenarios.chaos": _from("ionian.former.simulated_runs", "Recorder"),
     "ionian.former.suggestion": {
         **_from("ionian.model_check.infer.candidates.houdini", "Houdini"),
