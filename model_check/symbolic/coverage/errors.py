@@ -6,10 +6,16 @@ import ast
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from ionian.model_check.symbolic.code.blocks import Definition, Mark, Marked
-from ionian.model_check.symbolic.code.syntax import assigned, has
+from ionian.model_check.symbolic.code.blocks import Definition, Mark
+from ionian.model_check.symbolic.code.syntax import has
 from ionian.model_check.symbolic.code.texts import LOGGING
-from ionian.model_check.symbolic.coverage.names import Names, module_of, name_in, path_of, within
+from ionian.model_check.symbolic.coverage.flows import final_uses
+from ionian.model_check.symbolic.coverage.names import (
+    Names,
+    is_a_property,
+    name_in,
+    within,
+)
 
 _ONLY_READ = {
     "abs", "all", "any", "bool", "countOf", "enumerate", "format", "frozenset", "getattr", "int",
@@ -46,40 +52,21 @@ class Errors:
     def _describers(self) -> set[Definition]:
         """The functions that return a string on which only an error depends."""
         functions = self._names.functions
-        found = [each for each in functions if self._only_returns_a_string(each.tree)]
+        trees = [each.tree for each in functions if isinstance(each.tree, ast.FunctionDef)]
         harmless = {node for each in functions for node in _only_for_errors(each.tree)}
-        nodes = within(*[each.tree for each in functions])
-        called = {node.func for node in nodes if isinstance(node, ast.Call)}
-        uses = {}
-        for each in found:
-            named = set(self._names.uses_of(path_of(each)[-1], each))
-            uses[each.tree] = named if _is_a_property(each.tree) else named & called
-            if named - called:
-                uses[each.tree] |= set(self._calls_through_tables(module_of(each)))
+        uses: dict[Definition, set[ast.AST]] = {}
+        for tree in filter(self._only_returns_a_string, trees):
+            named = self._names.references_to(tree)
+            if is_a_property(tree):
+                uses[tree] = set(named)
+            elif not tree.name.endswith("__") or tree.name in ("__repr__", "__str__"):
+                uses[tree] = final_uses(named, self._names, harmless)
         while True:
             allowed = harmless.union(within(*uses))
             kept = {tree: places for tree, places in uses.items() if places <= allowed}
             if len(kept) == len(uses):
                 return set(kept)
             uses = kept
-
-    def _calls_through_tables(self, module: str) -> Iterator[ast.AST]:
-        """The callees that may come from a module's table: any item, and its own local names."""
-        for function, callee in self._indirect_calls:
-            if not name_in(callee) or module_of(function) == module:
-                yield callee
-
-    @cached_property
-    def _indirect_calls(self) -> list[tuple[Marked, ast.expr]]:
-        """Those whose result is used."""
-        found = []
-        for function in self._names.functions:
-            nodes = list(within(function.tree))
-            indirect = ["", *assigned(*ast.iter_child_nodes(function.tree))]
-            discarded = [node.value for node in nodes if isinstance(node, ast.Expr)]
-            calls = [node for node in nodes if isinstance(node, ast.Call) and node not in discarded]
-            found += [(function, each.func) for each in calls if name_in(each.func) in indirect]
-        return found
 
     def _only_returns_a_string(self, function: Definition) -> bool:
         returns = getattr(function, "returns", None)
@@ -134,7 +121,7 @@ class Errors:
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         """A property counts as pure if it only names and returns values."""
-        getters = filter(_is_a_property, self._names.definitions_of(attribute))
+        getters = filter(is_a_property, self._names.definitions_of(attribute))
         return all(self._changes_nothing(each) for each in getters if _acts(each))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
@@ -173,6 +160,9 @@ def _only_for_errors(function: Definition) -> set[ast.AST]:
             case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
                 if found.issuperset(node for node in nodes if name_in(node) == name):
                     found.update(within(each))
+    for named in [node for node in nodes if isinstance(node, ast.NamedExpr)]:
+        if not found.issuperset(node for node in nodes if name_in(node) == named.target.id):
+            found -= set(within(named))
     return found
 
 
@@ -184,10 +174,6 @@ def _acts(function: Definition) -> bool:
             case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                 return True
     return False
-
-
-def _is_a_property(function: Definition) -> bool:
-    return "property" in map(name_in, getattr(function, "decorator_list", ()))
 
 
 def _never_returns(function: Definition) -> bool:

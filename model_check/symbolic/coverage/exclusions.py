@@ -33,6 +33,8 @@ class Excluded:
 
     off: Mapping[str, object] = field(default_factory=dict)
     """The fields and parameters that switch a feature on, with their values while it is off."""
+    holders: str = ""
+    """The classes that get these values from the caller. A namesake elsewhere is no switch."""
     functions: str = ""
     """Whole functions, as long as no path enters them and no other code uses them."""
     checks: str = ""
@@ -125,7 +127,8 @@ class _Owners:
             self._owners.setdefault(node, words)
 
     def _parts_of(self, excluded: Excluded) -> Iterator[ast.AST]:
-        switch, errors = Switch(excluded.off, self._names), Errors(self._names)
+        switch = Switch(excluded.off, excluded.holders.split(), self._names)
+        errors = Errors(self._names)
         for function in self._names.functions:
             if excluded.off:
                 yield from switch.found_in(function.tree)

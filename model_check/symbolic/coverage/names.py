@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from ionian.model_check.symbolic.code.blocks import Definition, Marked, mark_of
+from ionian.model_check.symbolic.code.syntax import assigned, has
 
 
 def name_in(node: ast.AST) -> str:
@@ -16,6 +17,20 @@ def name_in(node: ast.AST) -> str:
         return ""
     name = node.id if isinstance(node, ast.Name) else node.attr
     return name if isinstance(node.ctx, ast.Load) else f"{name}="
+
+
+def _indirect_name_in(node: ast.AST) -> str:
+    match node:
+        case ast.alias(name, str()):
+            return name
+        case ast.Call(ast.Name("getattr"), [_, ast.Constant(str(name)), *_]):
+            return name
+    return ""
+
+
+def is_a_property(function: Definition) -> bool:
+    """Whether reading its name calls it."""
+    return "property" in map(name_in, getattr(function, "decorator_list", ()))
 
 
 def module_of(function: Marked) -> str:
@@ -49,6 +64,9 @@ class Names:
         self.functions = functions
         self.at_import: list[ast.AST] = []
         """The nodes outside of all functions."""
+        self.parents: dict[ast.AST, ast.AST] = {}
+        self.calls: list[ast.Call] = []
+        self._imported: set[str] = set()
         self._definitions: dict[str, list[Marked]] = defaultdict(list)
         self._uses: dict[str, list[ast.AST]] = defaultdict(list)
         self._modules: dict[ast.AST, str] = {}
@@ -65,10 +83,56 @@ class Names:
             self._note(nodes, module)
 
     def _note(self, nodes: Iterable[ast.AST], module: str) -> None:
-        for node in filter(name_in, nodes):
-            self._uses[name_in(node)].append(node)
+        for node in nodes:
+            self.parents |= dict.fromkeys(ast.iter_child_nodes(node), node)
+            if isinstance(node, ast.Call):
+                self.calls.append(node)
+            if isinstance(node, ast.alias):
+                self._imported.add(node.asname or node.name.rpartition(".")[2])
+            if name := name_in(node) or _indirect_name_in(node):
+                self._uses[name].append(node)
             if isinstance(node, ast.Name):
                 self._modules[node] = module
+
+    def scope_of(self, node: ast.AST) -> ast.AST:
+        """The innermost function, class or module around a node."""
+        while not isinstance(node, Definition | ast.ClassDef | ast.Module):
+            node = self.parents[node]
+        return node
+
+    def is_called(self, node: ast.AST) -> bool:
+        """Whether an expression is the callee of a call."""
+        return getattr(self.parents.get(node), "func", None) is node
+
+    def references_to(self, function: ast.FunctionDef) -> list[ast.AST]:
+        """The uses of its name. Fields and local variables cannot mean a function of a module."""
+        uses = self._uses[function.name]
+        if all(each.tree is not function or len(path_of(each)) > 1 for each in self.functions):
+            return uses
+        return [node for node in uses if self._may_mean(function, node)]
+
+    def _may_mean(self, function: Definition, node: ast.AST) -> bool:
+        if isinstance(node, ast.Attribute):
+            return self.is_called(node) or name_in(node.value) in self._imported
+        scope = self.scope_of(node)
+        if isinstance(node, ast.Name) and isinstance(scope, ast.FunctionDef):
+            variables = [each.arg for each in (*scope.args.args, *scope.args.kwonlyargs)]
+            if node.id in (*variables, *assigned(*scope.body)):
+                return node in within(scope.args)
+        own = self._in_its_own_module(node)
+        return own is None or own.tree is function
+
+    def reads_of(self, variable: ast.Name) -> list[ast.AST]:
+        """The nodes that may read what is assigned to a variable."""
+        scope = self.scope_of(variable)
+        if isinstance(scope, Definition) and not has((ast.Global, ast.Nonlocal), scope):
+            return [node for node in within(scope) if name_in(node) == variable.id]
+        return self._uses[variable.id]
+
+    def declarers_of(self, field: str) -> list[str]:
+        """The classes whose bodies declare a field. An empty string stands for a module."""
+        scopes = [self.scope_of(n) for n in self._uses[f"{field}="] if isinstance(n, ast.Name)]
+        return [getattr(each, "name", "") for each in scopes if not isinstance(each, Definition)]
 
     def _in_its_own_module(self, node: ast.AST) -> Marked | None:
         return self._by_name.get(f"{self._modules.get(node)}:{name_in(node)}")

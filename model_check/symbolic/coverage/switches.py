@@ -13,9 +13,16 @@ from contextlib import suppress
 from enum import Enum
 from typing import Any, cast
 
-from ionian.model_check.symbolic.code.blocks import EXITS, Definition, mark_of
+from ionian.model_check.symbolic.code.blocks import EXITS, Definition, Marked, mark_of
 from ionian.model_check.symbolic.code.syntax import has
-from ionian.model_check.symbolic.coverage.names import Names, name_in, within
+from ionian.model_check.symbolic.coverage.flows import indirect_writes
+from ionian.model_check.symbolic.coverage.names import (
+    Names,
+    is_a_property,
+    name_in,
+    path_of,
+    within,
+)
 
 
 class _Partly(Enum):
@@ -30,6 +37,8 @@ _COMPARISONS: dict[type[ast.cmpop], Callable[[Any, Any], bool]] = {
     ast.Is: operator.is_, ast.IsNot: operator.is_not, ast.Eq: operator.eq, ast.NotEq: operator.ne,
     ast.Lt: operator.lt, ast.LtE: operator.le, ast.Gt: operator.gt, ast.GtE: operator.ge,
 }  # fmt: skip
+_BINDERS = (ast.MatchAs, ast.MatchStar, ast.ExceptHandler, ast.FunctionDef)
+_BUILT_IN_METHODS = {name for cls in (int, bytes, str, list, set, dict) for name in dir(cls)}
 
 
 def _truth_of(value: object) -> bool | None:
@@ -48,24 +57,62 @@ def _bound(
         yield from [(parameter, argument) for argument in (*unpacked, *named)]
 
 
+def _defaults(parameters: ast.arguments) -> Iterator[tuple[ast.arg, ast.expr | None]]:
+    positional = [*parameters.posonlyargs, *parameters.args]
+    missing = [None] * (len(positional) - len(parameters.defaults))
+    yield from zip(positional, [*missing, *parameters.defaults], strict=True)
+    yield from zip(parameters.kwonlyargs, parameters.kw_defaults, strict=True)
+
+
+def _has_other_sources(field: str, holders: Sequence[str], names: Names) -> bool:
+    """Whether an attribute may get a value neither from the caller nor in a function's body."""
+    declarers = names.declarers_of(field)
+    return (
+        len(declarers) > 1
+        or any(each not in holders for each in declarers)
+        or any(name_in(call.func) in declarers for call in names.calls)
+        or any(each in names.at_import for each in names.assignments_to(field))
+        or bool(names.definitions_of(ast.Name(field, ast.Load())))
+        or any(indirect_writes(field, names))
+    )
+
+
 class Switch:
     """A feature that is off. `off` has the values of the fields and parameters that say so."""
 
-    def __init__(self, off: Mapping[str, object], names: Names) -> None:
+    def __init__(self, off: Mapping[str, object], holders: Sequence[str], names: Names) -> None:
         self._names = names
         self._results: dict[Definition, object] = {}
         self.namesakes: set[ast.arg] = set()
         """The parameters that have the name of a switch, but may get another value."""
-        self.other_fields: set[str] = set()
+        self.other_fields = {name for name in off if _has_other_sources(name, holders, names)}
         """The same for fields, by their names."""
         self._propagate(off)
         while off:
             parameters, fields = set(self._passed_other_values()), set(self._set_to_other_values())
+            for each in names.functions:
+                parameters.update(self._with_unknown_values(each, holders))
             if parameters <= self.namesakes and fields <= self.other_fields:
                 break
             self.namesakes |= parameters
             self.other_fields |= fields
             self._propagate(off)
+
+    def _with_unknown_values(self, function: Marked, holders: Sequence[str]) -> Iterator[ast.arg]:
+        """The parameters with another default, or with callers that the source does not show."""
+        tree, names = function.tree, self._names
+        found = {n for n in within(tree) if isinstance(n, ast.arg) and n.arg in self.off}
+        if not found:
+            return
+        *owner, name = path_of(function)
+        name = owner[-1] if name == "__init__" else name
+        uses = names.uses_of(name, function)
+        if name in holders or (uses and all(map(names.is_called, uses))):
+            for parameter, default in _defaults(tree.args):
+                literal = default.value if isinstance(default, ast.Constant) else _Partly.UNKNOWN
+                if default is None or literal == self.off.get(parameter.arg):
+                    found.discard(parameter)
+        yield from found
 
     def _set_to_other_values(self) -> Iterator[str]:
         targets = {each: name for name in self.off for each in self._names.assignments_to(name)}
@@ -107,7 +154,8 @@ class Switch:
         found = {}
         for name in {name_in(target).rstrip("=") for target in values} - self.off.keys():
             held = {values.get(each, _Partly.UNKNOWN) for each in self._names.assignments_to(name)}
-            if len(held) == 1 and _Partly.UNKNOWN not in held:
+            is_constant = len(held) == 1 and _Partly.UNKNOWN not in held
+            if is_constant and not _has_other_sources(name, (), self._names):
                 found[name] = held.pop()
         return found
 
@@ -121,6 +169,10 @@ class Switch:
         if len(found) != 1 or self._names.assignments_to(name_in(name)):
             return _Partly.UNKNOWN
         (function,) = found
+        is_run = is_a_property(function) != self._names.is_called(name)
+        is_built_in = isinstance(name, ast.Attribute) and name.attr in _BUILT_IN_METHODS
+        if not is_run or is_built_in or self._names.declarers_of(name_in(name)):
+            return _Partly.UNKNOWN
         if function not in self._results:
             self._results[function] = _Partly.UNKNOWN  # for a recursive call
             self._results[function] = _Function(self, function).result()
@@ -135,6 +187,8 @@ class _Function:
         self._nodes = list(within(tree))
         parameters = [node.arg for node in self._nodes if isinstance(node, ast.arg)]
         stored = [name_in(node) for node in self._nodes if isinstance(node, ast.Name)]
+        stored += [f"{node.name}=" for node in self._nodes if isinstance(node, _BINDERS)]
+        self._variables = {*parameters, *[name[:-1] for name in stored if name.endswith("=")]}
         kept = [name for name in parameters if name in switch.off and f"{name}=" not in stored]
         namesakes = {each.arg for each in switch.namesakes if each in self._nodes}
         self._locals = {name: switch.off[name] for name in kept if name not in namesakes}
@@ -201,6 +255,8 @@ class _Function:
             case ast.Attribute(_, name) if name not in self._switch.other_fields:
                 off = self._switch.off
                 return off[name] if name in off else self._switch.result_of(node)
+            case ast.Call(ast.Name(name)) if name in self._variables:
+                return _Partly.UNKNOWN
             case ast.Call(called):
                 return self._switch.result_of(called)
             case ast.IfExp(test, then, otherwise) if self._truth(test) is not None:

@@ -58,7 +58,7 @@ SCOPE = Scope(
             "quorums other than majorities",
             "The random runs test them.",
             "Config.quorums explicit explicit(* weighted weighted(*",
-            Excluded(off={"quorums": None}, functions="*:explicit *:weighted"),
+            Excluded(off={"quorums": None}, holders="Config", functions="*:explicit *:weighted"),
         ),
         Limit("progress and timers", "A machine that never answers is safe."),
         DEFENSIVE_CHECKS,

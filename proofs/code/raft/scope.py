@@ -145,6 +145,7 @@ SCOPE = Scope(
             "Raft(clock)",
             Excluded(
                 off={"lease_ticks": 0, "read_lease": None, "clock": None},
+                holders="Config State Raft",
                 functions="lease*:* *:Lease.*",
                 guard=Guard("*:Raft._append_own_entries", "self.changing"),
             ),
@@ -159,7 +160,9 @@ SCOPE = Scope(
             "tracers",
             "The node has none.",
             "Raft(tracer) TraceLines TraceLines(* TraceLines.*",
-            Excluded(off={"tracer": None}, functions="trace_lines:* *:TraceLines.*"),
+            Excluded(
+                off={"tracer": None}, holders="State Raft", functions="trace_lines:* *:TraceLines.*"
+            ),
         ),
         Limit(
             "the runtime",

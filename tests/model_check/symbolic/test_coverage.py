@@ -1,12 +1,16 @@
 """Code that no path reaches keeps a proof open, unless it belongs to an exclusion."""
 
+import ast
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from ionian.conformance.against.proof import Status, summary_of
+from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
+from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import campaign, prover
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
 from ionian.report.code_proof import CodeProofResult
@@ -14,7 +18,7 @@ from tests.model_check.symbolic.test_verdicts import subject, tally
 
 EXCLUSIONS = {
     "the start": Excluded(functions="*:Tally.__init__"),
-    "sharing": Excluded(off={"shared": 0}, functions="*:share_*"),
+    "sharing": Excluded(off={"shared": 0}, holders="Tally", functions="*:share_*"),
     "errors": Excluded(errors=True),
     "the import": Excluded(imports=True),
     "a guard": Excluded(guard=Guard("*:Tally.clear", "self.count < -7")),
@@ -24,6 +28,8 @@ SHARE = f"def share_all(self): {HARM}"
 SAFE = "item += 1"
 MODE = f"def mode(self) -> str:\n    if {NEVER}: return 'odd'  # here\n    return ''"
 ACT = f"def act(self, shared):\n    if shared: {HARM}  # here"
+BOX = "from dataclasses import dataclass\n@dataclass\nclass Box:\n    "
+ON = "def on(t): return t.shared"
 
 
 @pytest.fixture
@@ -72,6 +78,18 @@ def named_lines(proof):
         (f"x = Box()\nx.shared = {NEVER}\nif x.shared: {HARM}  # here", "class Box: pass"),
         ("item += len(MODES[0](self))", f"{MODE}\nMODES = (mode,)"),
         ("for each in MODES: item += len(each(self))", f"{MODE}\nMODES = (mode,)"),
+        (f"if Box({NEVER}).shared: {HARM}  # here", f"{BOX}shared: bool"),
+        (f"x = Box(0)\nx.on = self.shared\nif Box({NEVER}).on: {HARM}  # here", f"{BOX}on: int"),
+        (f"on(self)\nif Box({NEVER}).on: {HARM}  # here", f"{BOX}on: int\n{ON}"),
+        (f"if Box().shared: {HARM}  # here", f"{BOX}@property\n    def shared(self): return 0"),
+        (f"for each in (act,): each(self, {NEVER})", ACT),
+        ("act(self)", ACT.replace("shared)", "shared=STEP - 1)")),
+        (f"(lambda shared: shared and {HARM})({NEVER})  # here", ""),
+        ("item += len(list(map(mode, [self]))[0])", MODE),
+        ("item += use(mode, self)", f"{MODE}\ndef use(f, t): return len(f(t))"),
+        ("item += len(pick()(self))", f"{MODE}\ndef pick(): return mode"),
+        ("item += len(Box(mode).f(self))", f"{MODE}\n{BOX}f: object"),
+        ("if (how := mode(self)) == 'x': raise ValueError\nitem += len(how)", MODE),
         ("chosen = share_all", f"{SHARE}  # here"),
         ("pass", "def unused(): return 1  # here"),
         (f"if mode(self) == 'odd' or item: {SAFE}", MODE),
@@ -117,6 +135,7 @@ def test_unreached_code_is_named(prove, add, more):
         ("if self.count < -7: return", ""),
         ("if fault := mode(self): raise ValueError(fault)", MODE),
         ("fault = mode(self)\nif fault: raise ValueError(fault)", MODE),
+        ("for f in MODES:\n    if f(self): raise ValueError", f"{MODE}\nMODES = (mode,)"),
         ("act(self, self.shared)\nact(self, shared=0)", ACT),
     ],
 )
@@ -124,6 +143,23 @@ def test_excluded_code_is_proved(prove, add, more):
     proof = prove(add, more)
     assert proof, str(CodeProofResult(proof))
     assert len(proof.excluded) > 1
+
+
+@pytest.mark.parametrize("table", ["MODES", "MODES as OTHERS"])
+@pytest.mark.parametrize("use", ["t.how = f(t)", "assert f(t)"])
+def test_a_table_is_followed_into_another_module(tmp_path, table, use):
+    loop = f"def use(t):\n    for f in {table.split()[-1]}: {use}"
+    functions = []
+    for module, text in {
+        "a": f"{MODE}\nMODES = (mode,)",
+        "b": f"{loop}\nfrom a import {table}",
+    }.items():
+        file, tree = tmp_path / module, ast.parse(text).body[0]
+        file.write_text(text)
+        functions.append(SimpleNamespace(name=f"{module}:{tree.name}", file=file, tree=tree))
+    mode = functions[0].tree
+    is_excused = mode in Errors(Names(functions)).found_in(mode)
+    assert is_excused == ((table, use) == ("MODES", "assert f(t)"))
 
 
 def test_a_guard_excludes_one_branch(prove):
