@@ -91,8 +91,9 @@ def prove_impl(
 
     NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
     any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
-    the invariant holds again. Code that no path reaches must belong to a named exclusion. A second
-    run repeats only what a change can reach. proofs/code/README.md has the argument.
+    the invariant holds again. Code that no path reaches must belong to a named exclusion, except
+    with --nodes 1 or 2, and for raft with --nodes but without --members. A second run repeats only
+    what a change can reach. proofs/code/README.md has the argument.
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
     """

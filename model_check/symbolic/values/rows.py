@@ -28,7 +28,7 @@ from ionian.model_check.symbolic.values.clusters import (
     watched_members,
 )
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
+from ionian.model_check.symbolic.values.signals import NeedsASize, Unmergeable
 from ionian.model_check.symbolic.values.terms import (
     Bool,
     Opaque,
@@ -43,7 +43,7 @@ from ionian.model_check.symbolic.values.terms import (
 
 def refuse(what: str) -> NoReturn:
     """A use that has a model only for a fixed number of nodes."""
-    raise Undecided(f"{what} has no model for any number of nodes")
+    raise NeedsASize(f"{what} has no model for any number of nodes")
 
 
 def demand(condition: bool, otherwise: str) -> None:

@@ -187,7 +187,7 @@ SCOPE = Scope(
         THE_IMPORT,
     ),
 )
-CHANGES = Limit("membership changes", "No other node joins.", " ".join(_OF_CHANGES.values()))
+CHANGES = Limit("membership changes", "No node joins or leaves.", " ".join(_OF_CHANGES.values()))
 FIXED_MEMBERS = replace(
     SCOPE,
     proved={kind: parts for kind, parts in SCOPE.proved.items() if kind not in _OF_CHANGES},

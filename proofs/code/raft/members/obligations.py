@@ -178,6 +178,7 @@ DEFAULT_IDS = 3
 """For `--members` without `--nodes`."""
 _ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
 """A Config may list fewer voters than a path watches. Only given ids show that a no is right."""
+_OF_CHANGES = [f"{SCOPE.package}.{name}" for name in ("membership", "members", "removal")]
 SUFFIX = ", with changes"
 """For a given number of ids, it tells an obligation from that for fixed members."""
 
@@ -201,7 +202,7 @@ def subject(nodes: int) -> Subject:
 
 
 def whole() -> Subject:
-    """The proof for any number of ids. Given numbers of them only serve to find counterexamples."""
+    """The proof for any number of ids. Given numbers serve for counterexamples and a fallback."""
 
     def bodies(kind: str) -> dict[str, Body]:
         return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
@@ -215,4 +216,5 @@ def whole() -> Subject:
         instances = [x for x in known.values() if x.name.removesuffix(SUFFIX) == general.name]
         return replace(general, instances=instances, also_for=_ALSO_FOR.get(general.name, ()))
 
-    return replace(found, obligations=[*map(with_instances, found.obligations)], has_changes=True)
+    found = replace(found, has_changes=True, may_fall_back=_OF_CHANGES)
+    return replace(found, obligations=[*map(with_instances, found.obligations)])
