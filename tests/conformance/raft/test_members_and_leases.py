@@ -92,7 +92,7 @@ def test_a_mistake_with_unfinished_work_is_found(mutant):
 def test_a_more_careful_lease_passes(name, factor):
     change = setting(name, lambda lease, *_: factor * getattr(lease, name))
     with Replacement(name, "lease.Lease.__init__", change).in_place():
-        assert first_failure(1) is None
+        assert not any(outcome.failure for outcome in outcomes(1))
         assert first_failure_in_successions(1) is None
 
 
