@@ -72,7 +72,6 @@ COMMANDS = {
     ),
     "ionian prove raft": Command(long=True),
     "ionian prove paxos": Command(long=True),
-    "ionian check raft --thorough": Command(long=True),
     "ionian check raft --nodes 3 --terms 2": Command(),
     "ionian check paxos --acceptors 5 --ballots 2": Command(),
     "ionian refine impl raft --nodes 3 --seeds 1": Command(),
