@@ -116,7 +116,9 @@ def test_boxes_survive_a_killed_worker(machines: Machines, monkeypatch) -> None:
         return call_one(fleet, number, *others)
 
     monkeypatch.setattr(machines.fleet, "call_one", call)
-    assert answer(check(raft, boxes=True, on="ray")) == answer(check(raft, boxes=True))
+    local = answer(check(raft, boxes=True, certify=False))
+    reason = {"not_certified": "a search on ray makes no certificate"}
+    assert answer(check(raft, boxes=True, on="ray")) == local | reason
     assert calls.count(1) == 2
 
 
