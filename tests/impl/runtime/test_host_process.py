@@ -346,6 +346,9 @@ async def test_a_lack_of_descriptors_puts_snapshots_and_their_transfer_off(clust
     while shortage.refused < 10 or "Too many open files" not in str(cluster[1].status().error):
         await cluster[1].submit("during")
     index = cluster[1].status().applied_index
+    # An attempt that began at an earlier index must fail, too. Otherwise no later one is due.
+    await until(lambda: cluster[2].status().applied_index >= index)
+    await asyncio.sleep(0.3)
     shortage.lasts = False
     await until(
         lambda: all(
