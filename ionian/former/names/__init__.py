@@ -1,7 +1,9 @@
 """All names of earlier releases that have changed. Every layer may import this folder.
 
-- `modules.py`: the present name of each module, and of each name that has left its module.
+- `moved.py`: the present name of each module.
+- `renamed.py`: the present name of each class or function that a module has lost.
 - `dissolved.py`: the same for modules that have no single successor.
+- `modules.py`: reads these three tables.
 - `methods.py`: the former methods of `Runs`.
 - `lookup.py`: finds a former name in these tables when a program asks a module for it.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.

@@ -1,0 +1,151 @@
+"""The names that a present module had in earlier releases, and the modules that have them now.
+
+Modules are written without `ionian.`, and "" is the same module. `former=present` is a name that
+has changed, and `*` means all names of a module that was split off.
+
+A module that is listed here is loaded from its source. So list none of `impl/raft`, which may be
+compiled.
+"""
+
+LOST_NAMES: dict[str, dict[str, str]] = {
+    "cli.common": {"cli.command_kinds": "*", "cli.output": "*", "cli.protocols": "*"},
+    "conformance.against.refactor": {"conformance.against.ladder": "PROOF_NODES"},
+    "conformance.judges.driven": {"": "Cluster=DrivenCluster"},
+    "conformance.judges.violation": {"conformance.scenarios.outcome": "*"},
+    "conformance.multi_paxos": {"": "Cluster=MultiPaxosCluster"},
+    "conformance.multi_paxos.checker": {"conformance.multi_paxos.mapping": "vote=proposal"},
+    "conformance.multi_paxos.cluster": {"": "Cluster=MultiPaxosCluster"},
+    "conformance.own_raft": {"": "Cluster=OwnRaftCluster"},
+    "conformance.own_raft.cluster": {"": "Cluster=OwnRaftCluster"},
+    "conformance.own_raft.host": {"conformance.own_raft.values": "OTHER"},
+    "conformance.paxos": {"": "Cluster=PaxosCluster"},
+    "conformance.paxos.checker": {"conformance.paxos.mapping": "SpecMessage said=translate"},
+    "conformance.paxos.cluster": {"": "Cluster=PaxosCluster"},
+    "conformance.raft": {"": "Cluster=RaftCluster"},
+    "conformance.raft.checker": {"": "Followed=TrackedNode"},
+    "conformance.raft.cluster": {"": "Cluster=RaftCluster"},
+    "conformance.raft.mapping": {"": "look=view_of Server=NodeState", "former.checkers": "cells"},
+    "conformance.raft.rules.members": {"impl.progress_judge.promise": "is_quorum=decides"},
+    "conformance.raft.steps": {"": "Guide=RaftSearch Happening=NodeEvent"},
+    "conformance.scenarios.chaos": {"former.simulated_runs": "Recorder"},
+    "conformance.scenarios.cluster": {
+        "conformance.scenarios.play": "*",
+        "": "Cluster=ScriptedCluster",
+    },
+    "conformance.scenarios.runs": {
+        "": "BY_HAND=SCRIPTED",
+        "former.runs": "CHAOTIC_EVENTS GUIDED",
+        "former.simulated_runs": "SIMULATED_TIME",
+    },
+    "conformance.scenarios.situations": {"former.runs": "talk"},
+    "former.suggestion": {
+        "model_check.infer.candidates.houdini": "Houdini",
+        "model_check.infer.candidates.sifting": "explore with_templates",
+    },
+    "generate.lemma_pages": {"": "HERE=FOLDER", "shipped_proofs.catalogue": "formula"},
+    "impl.latency": {
+        "former.latency": (
+            "Figure LatencyError Settings Study Topology parse find_topology microseconds "
+            "print_heading print_study shipped to_json"
+        )
+    },
+    "impl.runtime.replica.commands": {"impl.runtime.machine.entries": "MAX_COMMAND"},
+    "impl.runtime.replica.compaction": {"": "Compaction=SnapshotMachine"},
+    "impl.simulation.cluster": {"": "Cluster=SimulatedCluster", "impl.paxos": "RandomSource"},
+    "model_check.bounded.values": {"model_check.bounded.algebra": "Algebra"},
+    "model_check.checking.check": {
+        "model_check.explore.common.contract": "ENGINES FLEETS",
+        "former.searches": "explorer_of search",
+    },
+    "model_check.checking.refine": {"model_check.explore.confirm.refinement": "*"},
+    "model_check.explore.common.contract": {
+        "model_check.simulation.simulate": "interruptible with_some_engine"
+    },
+    "model_check.explore.native": {
+        "former.searches": "explore",
+        "model_check.explore.search.breadth_first.reachability": "explore_for",
+        "model_check.explore.search.program_source": "source",
+        "model_check.explore.search.walks.compiled": "walk",
+    },
+    "model_check.explore.native.compiling.kernel": {
+        "model_check.explore.search.program.search_kernel": "*"
+    },
+    "model_check.explore.native.compiling.lowering": {
+        "model_check.explore.native.compiling.instructions": "text_of"
+    },
+    "model_check.explore.native.generating.separable": {
+        "model_check.explore.native.generating.symmetry": "*"
+    },
+    "model_check.explore.prepare.decided_properties": {"": "Settled=Decided"},
+    "model_check.explore.prepare.reduction.abstract_run": {
+        "model_check.explore.prepare.reduction.abstract_values": "*"
+    },
+    "model_check.explore.search.audit.reference": {"model_check.explore.common.cost": "*"},
+    "model_check.explore.search.breadth_first.explorer": {
+        "model_check.explore.native": "explore explore_for source"
+    },
+    "model_check.explore.search.diagrams.handover": {"former.searches": "explore_with_diagrams"},
+    "model_check.explore.search.interpreter": {
+        "model_check.explore.interpreted.checks": "*",
+        "model_check.explore.interpreted.permutations": "*",
+    },
+    "model_check.explore.search.program.engine": {
+        "model_check.explore.search.storing.table": "*",
+        "model_check.explore.search.program_source": "*",
+    },
+    "model_check.explore.search.storing.saved": {"model_check.explore.common.saved_options": "*"},
+    "model_check.liveness.check": {"model_check.explore.common.temporal": "wanted"},
+    "model_check.prove.proof": {"model_check.prove.result": "*"},
+    "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
+    "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
+    "model_check.symbolic.paths.path": {
+        "model_check.symbolic.paths.scripts": "Decision MOST_DECISIONS"
+    },
+    "model_check.symbolic.shapes": {
+        "model_check.symbolic.shapes.objects": "*",
+        "model_check.symbolic.shapes.kinds": "*",
+    },
+    "model_check.tla.expressions": {"model_check.tla.layout": "comprehension=set_of set_of"},
+    "model_check.traces.file": {
+        "model_check.shared.inputs.file": (
+            "LONGEST_FILE STANDARD_INPUT readable TraceFile=InputFile"
+        )
+    },
+    "proofs.code.paxos.obligations": {
+        "proofs.code.paxos.scene": "OF_REPLIES on_disk",
+        "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
+    },
+    "proofs.code.raft.judge": {"proofs.code.raft.ownership": "Shared=_Shared"},
+    "proofs.code.raft.obligations": {"model_check.symbolic.shapes.ids": "STRANGER=_STRANGER"},
+    "proofs.paxos": {"proofs.paxos.proof": "*"},
+    "proofs.raft": {"proofs.raft.proof": "*"},
+    "report.check": {
+        "report.counterexample": "*",
+        "report.printing": "*",
+        "report.search_progress": "*",
+    },
+    "serve.ports.listening": {"serve.ports.certificates": "ClientTLS"},
+    "serve.ports.rpc": {"serve.ports.room": "OVERHEAD_BYTES=_OVERHEAD_BYTES"},
+    "serve.services.cluster": {"": "Cluster=ClusterService"},
+    "serve.start.identity": {"serve.start.flags": "FILE=IDENTITY_FILE"},
+    "shipped_proofs": {"shipped_proofs.progress": "SHIPPED find_progress"},
+    "spec.language.checks": {"": "where_turns_meet=order_dependent"},
+    "spec.language.protocol": {
+        "spec.language.decorators": "*",
+        "spec.language.sizing": "*",
+        "spec.language.states": "*",
+    },
+    "spec.language.values": {
+        "spec.language.values.records": "*",
+        "spec.language.values.sorts": "*",
+        "spec.language.values.containers": "*",
+        "spec.language.values.functions": "*",
+    },
+    "spec.raft_family.etcd_raft": {"spec.raft_family.etcd_raft.protocol": "EtcdRaft"},
+    "spec.raft_family.etcd_raft.nodes": {"spec.raft_family.etcd_raft.disks": "EtcdNodes=EtcdDisks"},
+    "spec.raft_family.etcd_raft.protocol": {"": "EtcdReplication=EtcdMembers"},
+    "spec.raft_family.etcd_raft.replication": {
+        "": "EtcdNodes=EtcdDisks",
+        "spec.raft_family.etcd_raft.members": "EtcdReplication=EtcdMembers",
+    },
+}
